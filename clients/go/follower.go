@@ -51,13 +51,14 @@ type follower struct {
 	store            *store
 	transport        *transport
 	nodes            *nodes
+	id               uint64
 	failures         int
 	saved            *snapshot
 	saveAt, searchAt time.Time
 }
 
 func newFollower(options Options, s *store, t *transport) *follower {
-	f := &follower{options: options, store: s, transport: t, nodes: newNodes(options), settled: make(chan struct{})}
+	f := &follower{id: rand.Uint64(), options: options, store: s, transport: t, nodes: newNodes(options), settled: make(chan struct{})}
 	f.settle, f.saved = sync.OnceFunc(func() { close(f.settled) }), s.current.Load()
 	f.publish()
 	return f
@@ -144,7 +145,7 @@ func (f *follower) report(err error) {
 
 func (f *follower) request(path, mediaType string, timeout time.Duration) request {
 	return request{path: path, timeout: timeout, headers: map[string]string{
-		"Accept":          fmt.Sprintf("%s;%s;transient=%t", mediaType, accepted, f.options.Serverless),
+		"Accept":          fmt.Sprintf("%s;%s;transient=%t;client=%x", mediaType, accepted, f.options.Serverless, f.id),
 		"Last-Event-ID":   cmp.Or(f.store.current.Load().Position, "none"),
 		"Flags-Heartbeat": "true",
 	}}

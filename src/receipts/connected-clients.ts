@@ -47,6 +47,8 @@ export class ConnectedClients {
   readonly #streams = new Map<number, StreamClient>()
   /** The streams of one program. */
   readonly #streamsOf = new Map<string, ProgramStreams>()
+  /** The streams of clients that send an id of their own. Such a client reads only its newest stream. */
+  readonly #streamsOfClient = new Map<string, Set<StreamClient>>()
   /** The programs without an open stream, whose last loads other nodes still remember. */
   readonly #ended = new BoundedCache<string, ProgramStreams>(streamsMax)
   /** Recently closed streams by program, each with the wall clock from which its client may have reconnected. */
@@ -70,7 +72,7 @@ export class ConnectedClients {
   }
 
   /** Adds the client of an open stream. Returns a function that removes it. */
-  addStream(stream: StreamClient, programName: string): () => void {
+  addStream(stream: StreamClient, programName: string, clientId?: string): () => void {
     const program = digestOf(programName)
     this.#streams.set(stream.id, stream)
     const streams = this.#streamsOf.getOrInsertComputed(program, () => new ProgramStreams())
@@ -79,7 +81,10 @@ export class ConnectedClients {
     // It has loaded its flags, which looks like a poll.
     this.#polling.delete(digestOf(pollerOf(stream.description, programName)))
     this.#noteReturn(program)
+    const client = clientId ? digestOf(`${programName} ${clientId}`) : ''
+    const own = client ? this.#streamsOfClient.getOrInsert(client, new Set()).add(stream) : undefined
     return () => {
+      if (own?.delete(stream) && own.size === 0) this.#streamsOfClient.delete(client)
       this.#remove(stream, program)
       streams.close(stream)
       if (streams.size > 0) return
@@ -162,12 +167,13 @@ export class ConnectedClients {
       description.namespace === scope.namespace &&
       description.environment === (scope.environment ?? description.environment)
     const open = [...this.#streams.values()].filter(isSelected)
-    const [closed, polling] = await Promise.all([
+    const [abandoned, closed, polling] = await Promise.all([
+      this.#findAbandoned(),
       this.#findReconnecting(isSelected),
       this.#findOwnPolling(isSelected),
       this.#fetchReports((stream) => !stream.canAnswer && stream.currentMs < sinceMs && isSelected(stream)),
     ])
-    return [...open, ...closed, ...polling]
+    return [...open.filter((stream) => !abandoned.has(stream)), ...closed, ...polling]
   }
 
   /** Returns the clients of a stopped process without those that count at a live node. */
@@ -187,7 +193,11 @@ export class ConnectedClients {
     const [kind, program] = question
     const streams = this.#streamsOf.get(program) ?? this.#ended.get(program)
     if (kind === 'streams')
-      return [[...(streams ?? [])].filter(({ openedWallMs }) => openedWallMs > question[2]).length]
+      return [
+        [...(streams ?? this.#streamsOfClient.get(program) ?? [])].filter(
+          ({ openedWallMs }) => openedWallMs > question[2],
+        ).length,
+      ]
     if (kind === 'reports')
       return this.#reports
         .of(program)
@@ -206,6 +216,21 @@ export class ConnectedClients {
       for (const { description } of streams) yield groupOf(description, 0, ['streams', program, wallMs])
     for (const { description, everyMs, program, id, unchangedWallMs } of this.#polling.live())
       yield groupOf(description, everyMs, ['poll', program, id, 0, unchangedWallMs])
+  }
+
+  /** Finds silent streams whose client has a newer one. Proxies and a JVM with a full heap can leave them open. */
+  async #findAbandoned(): Promise<ReadonlySet<StreamClient>> {
+    const dueMs = performance.now() - overdueMs
+    const silent = new Map<StreamClient, Inquiry>()
+    for (const [client, streams] of this.#streamsOfClient)
+      for (const stream of streams)
+        if ((stream.owesSinceMs ?? dueMs) < dueMs)
+          silent.set(stream, ['streams', client, Math.ceil(stream.openedWallMs)])
+    const found = await this.#peers.inquire([...silent.values()])
+    const replaced = [...silent].filter(
+      ([, question], index) => sumOf(found[index]) + sumOf(this.respond(question)) > 0,
+    )
+    return new Set(replaced.map(([stream]) => stream))
   }
 
   async #findReconnecting(isSelected: (client: Client) => boolean): Promise<readonly Client[]> {

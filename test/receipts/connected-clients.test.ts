@@ -13,7 +13,7 @@ function connectClient() {
     () => undefined,
     new ClientPeers({ peers: () => [], ask: async () => undefined }),
   )
-  const open = () => clients.addStream(new StreamClient(description, true), 'shop')
+  const open = (id?: string) => clients.addStream(new StreamClient(description, true), 'shop', id)
   const poll = { id: pollerOf(description, 'shop'), description, program: 'shop', statedIntervalMs: undefined }
   const close = open()
   vi.advanceTimersByTime(60_000)
@@ -75,3 +75,14 @@ test.each(['old', 'new'])(
     expect(await countAfter(31_000)).toBe(1)
   },
 )
+
+test('a silent stream stops counting only when the same client has a newer one', async () => {
+  const { ask, open, countAfter } = connectClient()
+  open('a')
+  ask()
+  vi.advanceTimersByTime(2_000)
+  open('b')
+  expect(await countAfter(0)).toBe(3)
+  open('a')
+  expect(await countAfter(0)).toBe(3)
+})

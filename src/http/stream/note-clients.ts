@@ -55,7 +55,8 @@ export function noteStream(
   { kind, canAnswer }: { readonly kind: ClientKind; readonly canAnswer: boolean },
 ): StreamClient {
   const stream = new StreamClient(describe(contactOf(request), kind), canAnswer)
-  onClose(raw, clients.addStream(stream, programOf(request)))
+  const clientId = /;client=([\w.-]{1,64})/.exec(request.headers.accept ?? '')?.[1]
+  onClose(raw, clients.addStream(stream, programOf(request), clientId))
   return stream
 }
 

@@ -69,6 +69,8 @@ export interface OpenStream {
 /** Sends the client's HTTP requests to nodes. All methods throw only FlagsClientError. */
 export class NodeApi {
   readonly #options: NodeApiOptions
+  /** Lets nodes recognize the streams that this client has abandoned. */
+  readonly #id = Math.random().toString(36)
 
   constructor(options: NodeApiOptions) {
     this.#options = options
@@ -117,7 +119,7 @@ export class NodeApi {
     const idleTimeout = new IdleTimeout(this.#options.signal)
     idleTimeout.wait(greetingMs)
     try {
-      const headers = { 'last-event-id': position, accept: `text/event-stream;${accepted}` }
+      const headers = { 'last-event-id': position, accept: `text/event-stream;${accepted};client=${this.#id}` }
       const response = await this.#fetch(node, { ...request, headers }, idleTimeout)
       if (!response.ok) throw await rejection(node, response)
       if (!response.headers.get('content-type')?.startsWith('text/event-stream'))

@@ -1,5 +1,6 @@
 import json
 import math
+import os
 import random
 import threading
 import time
@@ -42,6 +43,7 @@ class Follower:
         self.fresh_until = -math.inf
         self._stopped = threading.Event()
         self._applying = threading.RLock()
+        self._stream_type = f"text/event-stream;{_ACCEPTED};client={os.urandom(8).hex()}"
         self._failures = 0
         self._saved, self._save_at, self._search_at = store.ruleset, 0.0, 0.0
 
@@ -123,7 +125,7 @@ class Follower:
     def _follow(self, node: str) -> None:
         """Returns if the client stops or needs another stream. Raises if the stream ends."""
         position, state, started = self._store.position, None, time.monotonic()
-        headers = {"accept": f"text/event-stream;{_ACCEPTED}", "last-event-id": position, "flags-heartbeat": "true"}
+        headers = {"accept": self._stream_type, "last-event-id": position, "flags-heartbeat": "true"}
         timeout = self._patience(1 if self._failures > 0 and self._rounds == 0 else 4)
         with self._transport.stream(node, Request("/stream", timeout, None, headers)) as stream:
             self._nodes.learn(node, stream.headers)

@@ -7,6 +7,7 @@ import flagsmesh.internal.engine.Json;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.BooleanSupplier;
@@ -44,7 +45,6 @@ final class Follower {
     private final Nodes nodes;
     private final String accepted;
     private volatile long freshUntilMs;
-    private Transport.Response lastStream;
     private boolean hasContact;
     private int failures;
     private long saveAtMs;
@@ -55,7 +55,8 @@ final class Follower {
         this.transport = transport;
         this.nodes = nodes;
         cache = new DiskCache(settings, store);
-        accepted = ";schema=3;protocol=2;portable=true;transient=" + settings.serverless();
+        accepted = ";schema=3;protocol=2;portable=true;transient=" + settings.serverless() + ";client="
+                + UUID.randomUUID();
     }
 
     State state() {
@@ -147,10 +148,7 @@ final class Follower {
 
     /** Returns if the client has found a better node. Throws at the end of the stream. */
     private void follow(String node, long timeoutMs) throws IOException {
-        // Closing fails on a full heap, and receipts would wait forever for a stream that nobody reads.
-        if (lastStream != null) lastStream.close();
         try (var stream = transport.open(node, request("/stream", "text/event-stream", timeoutMs))) {
-            lastStream = stream;
             nodes.learn(node, stream.headers());
             long heartbeatMs =
                     stream.headers().firstValueAsLong("flags-heartbeat").orElse(0);
