@@ -1,9 +1,10 @@
+import type { Json } from '../evaluation/model/model.ts'
 import { FlagReader } from './flag-reader.ts'
-import type { AnyFlags, FlagTypes } from './flag-types.ts'
+import type { AnyFlags, FlagTypes, KeyOf, ValueOf } from './flag-types.ts'
 import { warnOfIgnored, warnOfOverrides } from './ignored-options.ts'
 import { type ClientOptions, settingsOf } from './options.ts'
 import { Session } from './session.ts'
-import { type Snapshot, SnapshotSource } from './snapshot-source.ts'
+import { type Snapshot, SnapshotSource, snapshotFormat } from './snapshot-source.ts'
 
 /**
  * Evaluates flags with a ruleset that follows that of the nodes.
@@ -29,6 +30,28 @@ export class FlagsClient<Flags extends FlagTypes<Flags> = AnyFlags> extends Flag
       if (process.env.NODE_ENV !== 'production') warnOfOverrides(options.overrides, session)
     } catch {}
     return new FlagsClient<Flags>(session)
+  }
+
+  /** Returns a client for tests and local development. It serves these values to everyone, and discards events. */
+  static fixed<Flags extends FlagTypes<Flags> = AnyFlags>(
+    values: NoInfer<{ readonly [Key in KeyOf<Flags>]?: ValueOf<Flags, Key> }>,
+  ): FlagsClient<Flags> {
+    const flags = Object.fromEntries(
+      Object.entries(values).map(([key, value]) => [
+        key,
+        { value: value as Json, variation: 'fixed', reason: 'STATIC' } as const,
+      ]),
+    )
+    const takenAt = new Date().toISOString()
+    const source = new SnapshotSource({
+      format: snapshotFormat,
+      takenAt,
+      namespace: 'default',
+      environment: 'default',
+      flags,
+    })
+    source.refuseEvent = () => undefined
+    return new FlagsClient<Flags>(source)
   }
 
   /**

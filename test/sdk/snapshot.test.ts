@@ -102,3 +102,10 @@ test('snapshots warn once that they cannot send events, and each has the error',
   expect(errors).toEqual(['DROPPED', 'DROPPED'])
   expect(pages.map(({ status }) => status.error?.code)).toEqual(errors)
 })
+
+test('a fixed client serves its values to everyone, and discards events', () => {
+  const flags = FlagsClient.fixed({ pay: true, limit: 3 })
+  flags.track('purchase', { targetingKey: 'ann' })
+  expect([flags.isEnabled('pay'), flags.getValue('limit', {}, 9), flags.isEnabled('other')]).toEqual([true, 3, false])
+  expect(flags.status).toMatchObject({ state: 'ready', error: undefined })
+})
