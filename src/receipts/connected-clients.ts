@@ -79,9 +79,11 @@ export class ConnectedClients {
     streams.open(stream)
     stream.expectLoad = () => streams.expectLoad()
     // It has loaded its flags, which looks like a poll.
-    this.#polling.delete(digestOf(pollerOf(stream.description, programName)))
+    const poller = pollerOf(stream.description, programName)
+    this.#polling.delete(digestOf(poller))
     this.#noteReturn(program)
-    const client = clientId ? digestOf(`${programName} ${clientId}`) : ''
+    const client = clientId ? digestOf(`${poller} ${clientId}`) : ''
+    this.#polling.delete(client)
     const own = client ? this.#streamsOfClient.getOrInsert(client, new Set()).add(stream) : undefined
     return () => {
       if (own?.delete(stream) && own.size === 0) this.#streamsOfClient.delete(client)

@@ -55,8 +55,7 @@ export function noteStream(
   { kind, canAnswer }: { readonly kind: ClientKind; readonly canAnswer: boolean },
 ): StreamClient {
   const stream = new StreamClient(describe(contactOf(request), kind), canAnswer)
-  const clientId = /;client=([\w.-]{1,64})/.exec(request.headers.accept ?? '')?.[1]
-  onClose(raw, clients.addStream(stream, programOf(request), clientId))
+  onClose(raw, clients.addStream(stream, programOf(request), clientIdIn(request.headers)))
   return stream
 }
 
@@ -80,7 +79,7 @@ export function pollOf(contact: Contact, { kind, isEvaluated, isUnchanged, start
   const program = programOf(contact)
   const poller = pollerOf(contact, program)
   return {
-    id: isEvaluated ? `${poller} ${murmur32(JSON.stringify(contact.asked))}` : poller,
+    id: isEvaluated ? `${poller} ${clientIdIn(contact.headers) ?? murmur32(JSON.stringify(contact.asked))}` : poller,
     description: describe(contact, kind),
     program,
     isUnchanged,
@@ -125,6 +124,11 @@ function programOf({ headers, ip, caller }: Pick<Contact, 'headers' | 'ip' | 'ca
   if (id !== undefined) return id
   const instance = instanceIn(headers)
   return `${ip} ${caller?.id} ${short(headers['unleash-appname'])} ${instance ?? short(headers['user-agent'])}`
+}
+
+/** Our clients send their id in `Accept`, because a new header would fail the CORS checks of earlier nodes. */
+function clientIdIn({ accept = '' }: IncomingHttpHeaders): string | undefined {
+  return /;client=([\w.-]{1,64})/.exec(accept)?.[1]
 }
 
 function generatedIdIn(headers: IncomingHttpHeaders): string | undefined {

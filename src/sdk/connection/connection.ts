@@ -28,6 +28,7 @@ export abstract class Connection implements Content {
   /** Separate, so that the last report can be sent while the client closes. */
   readonly #reporting = new AbortController()
   readonly #settings: Settings
+  readonly #id = Math.random().toString(36)
   readonly #clock = new NodeClock()
   #state: ClientStatus['state'] = 'starting'
   #node: string | undefined
@@ -201,7 +202,7 @@ export abstract class Connection implements Content {
   }
 
   #apiUntil(signal: AbortSignal): NodeApi {
-    return new NodeApi({ ...this.#settings, clock: this.#clock, signal })
+    return new NodeApi({ ...this.#settings, id: this.#id, clock: this.#clock, signal })
   }
 
   #alive(node: string, { state, warning }: NodeState): void {

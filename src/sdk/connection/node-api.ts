@@ -31,6 +31,8 @@ export interface Scope {
 }
 
 export interface NodeApiOptions {
+  /** Lets receipts recognize the polls and streams that this client has replaced. */
+  readonly id?: string
   readonly requestedScope: Partial<Scope>
   readonly apiKey?: string | undefined
   readonly instance?: string | undefined
@@ -69,11 +71,11 @@ export interface OpenStream {
 /** Sends the client's HTTP requests to nodes. All methods throw only FlagsClientError. */
 export class NodeApi {
   readonly #options: NodeApiOptions
-  /** Lets nodes recognize the streams that this client has abandoned. */
-  readonly #id = Math.random().toString(36)
+  readonly #accepted: string
 
   constructor(options: NodeApiOptions) {
     this.#options = options
+    this.#accepted = options.id ? `${accepted};client=${options.id}` : accepted
   }
 
   /** Sends a request and reads its response. Fails if the node makes no progress for `responseMs`. */
@@ -95,7 +97,7 @@ export class NodeApi {
 
   /** Requests what a client with this position lacks. `text` is undefined if that is nothing. */
   poll(node: string, request: NodeRequest, position: string | undefined): Promise<{ headers: Headers; text?: string }> {
-    const accept = `application/json;${accepted}${this.#options.serverless ? ';transient=true' : ''}`
+    const accept = `application/json;${this.#accepted}${this.#options.serverless ? ';transient=true' : ''}`
     const sent = { accept, ...(position && { 'last-event-id': position }) }
     return this.ask(node, { ...request, headers: sent }, async (response, idleTimeout) => {
       const { headers, status, ok } = response
@@ -119,7 +121,7 @@ export class NodeApi {
     const idleTimeout = new IdleTimeout(this.#options.signal)
     idleTimeout.wait(greetingMs)
     try {
-      const headers = { 'last-event-id': position, accept: `text/event-stream;${accepted};client=${this.#id}` }
+      const headers = { 'last-event-id': position, accept: `text/event-stream;${this.#accepted}` }
       const response = await this.#fetch(node, { ...request, headers }, idleTimeout)
       if (!response.ok) throw await rejection(node, response)
       if (!response.headers.get('content-type')?.startsWith('text/event-stream'))
