@@ -14,13 +14,17 @@
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
+    <!-- A fixed time makes the jar reproducible. -->
+    <project.build.outputTimestamp>2000-01-01T00:00:00Z</project.build.outputTimestamp>
+    <gson.version>2.15.0</gson.version>
+    <openfeature.version>1.22.0</openfeature.version>
   </properties>
 
   <dependencies>
     <dependency>
       <groupId>com.google.code.gson</groupId>
       <artifactId>gson</artifactId>
-      <version>2.15.0</version>
+      <version>${gson.version}</version>
     </dependency>
     <dependency>
       <groupId>com.google.re2j</groupId>
@@ -30,7 +34,7 @@
     <dependency>
       <groupId>dev.openfeature</groupId>
       <artifactId>sdk</artifactId>
-      <version>1.22.0</version>
+      <version>${openfeature.version}</version>
       <optional>true</optional>
     </dependency>
     <dependency>
@@ -38,13 +42,6 @@
       <artifactId>junit-jupiter</artifactId>
       <version>6.1.3</version>
       <scope>test</scope>
-    </dependency>
-    <!-- The classes of OpenFeature refer to these annotations, and javac warns without them. -->
-    <dependency>
-      <groupId>com.github.spotbugs</groupId>
-      <artifactId>spotbugs-annotations</artifactId>
-      <version>4.10.5</version>
-      <scope>provided</scope>
     </dependency>
   </dependencies>
 
@@ -68,7 +65,10 @@
         <version>3.16.0</version>
         <configuration>
           <!-- CI adds -Werror. A new warning of a later JDK must not prevent an installation. -->
-          <compilerArgument>-Xlint:all</compilerArgument>
+          <!-- OpenFeature's classes refer to annotations that it does not ship, which "classfile" reports. -->
+          <compilerArgument>-Xlint:all,-classfile</compilerArgument>
+          <!-- For the tests, which use the JDK's HTTP server. -->
+          <useModulePath>false</useModulePath>
         </configuration>
       </plugin>
       <plugin>
@@ -76,6 +76,7 @@
         <version>3.6.1</version>
         <configuration>
           <argLine>-Duser.language=tr -Duser.country=TR -Duser.timezone=Pacific/Chatham</argLine>
+          <useModulePath>false</useModulePath>
         </configuration>
       </plugin>
       <plugin>
@@ -85,6 +86,10 @@
       <plugin>
         <artifactId>maven-install-plugin</artifactId>
         <version>3.2.0</version>
+      </plugin>
+      <plugin>
+        <artifactId>maven-deploy-plugin</artifactId>
+        <version>3.1.4</version>
       </plugin>
       <plugin>
         <artifactId>maven-pmd-plugin</artifactId>

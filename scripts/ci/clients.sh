@@ -81,6 +81,39 @@ check_java() {
   cp --parents test/compatibility/releases/*/Program.java "$work/recorded/src/main/java"
   check maven "$work/recorded" "${lint[@]}"
   check within "$work" install_as_documented '^(curl .*clients/java|mvn .*install)'
+  # The manual's oldest dependencies, on the newest installed JDK.
+  check maven clients/java surefire:test -Dgson.version=2.10 -Dopenfeature.version=1.16.0 -Djvm="$(newest_java)"
+  check_published_jar
+}
+
+newest_java() {
+  local release
+  release="$(grep -sH '^JAVA_VERSION=' /usr/lib/jvm/*/release | sort -t '"' -k 2V | tail -n 1)" || true
+  if [ -n "$release" ]; then echo "${release%/release:*}/bin/java"; else command -v java; fi
+}
+
+check_published_jar() {
+  local -x REPOSITORY_URL="file://$work/repository"
+  local jar modules
+  mv "$work/flags-mesh-java/target" "$work/first-build"
+  check within "$work" install_as_documented '^mvn .*deploy'
+  jar="$(find "$work/repository" -name '*.jar')"
+  check cmp "$jar" "$work"/first-build/*.jar
+
+  mkdir -p "$work/module/src/main"
+  cp -r test/e2e/clients/java-module "$work/module/src/main/java"
+  modules="$jar:$(tr : '\n' <"$work/classpath" | grep -E '/(gson|re2j)-[0-9]' | paste -sd : -)"
+  check javac -p "$modules" -d "$work/module/classes" "$work"/module/src/main/java/{module-info,shop/Shop}.java
+  # Nothing listens on the host's first address.
+  printf '127.0.0.%s node.test\n' 2 1 >"$work/hosts"
+  check java -Djdk.net.hosts.file="$work/hosts" -p "$modules:$work/module/classes" -m shop/shop.Shop "${url/127.0.0.1/node.test}"
+
+  [ -n "${CI_ALL:-}" ] || return 0
+  have gradle || install_packages gradle
+  # Debian's Gradle predates modules.
+  rm "$work/module/src/main/java/module-info.java"
+  { echo 'apply plugin: "java"' && grep -E '^(repositories|dependencies) ' docs/guides/clients.md; } >"$work/module/build.gradle"
+  check within "$work/module" gradle --no-daemon --quiet compileJava
 }
 
 check_python

@@ -31,11 +31,10 @@ async function runJava(program: string, root: string, args: readonly string[]) {
   const cwd = makeDirectory()
   for (const path of ['pom.xml', 'src/main'])
     cpSync(join(root, 'clients/java', path), join(cwd, path), { recursive: true })
-  copyFileSync(program, join(cwd, 'src/main/java/Program.java'))
   const listJars = 'org.apache.maven.plugins:maven-dependency-plugin:2.8:build-classpath'
   await run('mvn', ['--batch-mode', '--quiet', 'compile', listJars, '-Dmdep.outputFile=jars'], { cwd })
   const classPath = `target/classes:${readFileSync(join(cwd, 'jars'), 'utf8')}`
-  return run('java', ['-cp', classPath, 'Program', ...args], { cwd })
+  return run('java', ['-cp', classPath, program, ...args], { cwd })
 }
 
 describe.each([

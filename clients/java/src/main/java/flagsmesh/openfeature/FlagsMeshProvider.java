@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.function.Function;
 
 /** A provider for OpenFeature. It evaluates with a client, which its caller closes. */
+@SuppressWarnings("exports") // A transitive requirement would force OpenFeature on every application.
 public final class FlagsMeshProvider extends EventProvider {
     private final FlagsClient client;
     private volatile List<Runnable> stops = List.of();

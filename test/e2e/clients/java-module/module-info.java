@@ -1,0 +1,7 @@
+module shop {
+    requires flags.mesh;
+
+    opens shop to
+            flags.mesh,
+            com.google.gson;
+}
