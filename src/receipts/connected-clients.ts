@@ -113,6 +113,7 @@ export class ConnectedClients {
     if (confirmedMs <= stream.currentMs) return
     stream.seenMs = performance.now()
     stream.currentMs = confirmedMs
+    stream.isAbandoned = false
     this.#answeredMs = stream.seenMs
     this.#settle(stream)
   }
@@ -169,13 +170,13 @@ export class ConnectedClients {
       description.namespace === scope.namespace &&
       description.environment === (scope.environment ?? description.environment)
     const open = [...this.#streams.values()].filter(isSelected)
-    const [abandoned, closed, polling] = await Promise.all([
-      this.#findAbandoned(),
+    const [closed, polling] = await Promise.all([
       this.#findReconnecting(isSelected),
       this.#findOwnPolling(isSelected),
       this.#fetchReports((stream) => !stream.canAnswer && stream.currentMs < sinceMs && isSelected(stream)),
+      this.#markAbandoned(),
     ])
-    return [...open.filter((stream) => !abandoned.has(stream)), ...closed, ...polling]
+    return [...open.filter(({ isAbandoned }) => !isAbandoned), ...closed, ...polling]
   }
 
   /** Returns the clients of a stopped process without those that count at a live node. */
@@ -220,8 +221,8 @@ export class ConnectedClients {
       yield groupOf(description, everyMs, ['poll', program, id, 0, unchangedWallMs])
   }
 
-  /** Finds silent streams whose client has a newer one. Proxies and a JVM with a full heap can leave them open. */
-  async #findAbandoned(): Promise<ReadonlySet<StreamClient>> {
+  /** Marks silent streams whose client has a newer one. Proxies and a JVM with a full heap can leave them open. */
+  async #markAbandoned(): Promise<void> {
     const dueMs = performance.now() - overdueMs
     const silent = new Map<StreamClient, Inquiry>()
     for (const [client, streams] of this.#streamsOfClient)
@@ -229,10 +230,8 @@ export class ConnectedClients {
         if ((stream.owesSinceMs ?? dueMs) < dueMs)
           silent.set(stream, ['streams', client, Math.ceil(stream.openedWallMs)])
     const found = await this.#peers.inquire([...silent.values()])
-    const replaced = [...silent].filter(
-      ([, question], index) => sumOf(found[index]) + sumOf(this.respond(question)) > 0,
-    )
-    return new Set(replaced.map(([stream]) => stream))
+    for (const [index, [stream, question]] of [...silent].entries())
+      stream.isAbandoned = sumOf(found[index]) + sumOf(this.respond(question)) > 0
   }
 
   async #findReconnecting(isSelected: (client: Client) => boolean): Promise<readonly Client[]> {
@@ -265,6 +264,10 @@ export class ConnectedClients {
 
   #remove(stream: StreamClient, program: string): void {
     if (!this.#streams.delete(stream.id)) return
+    if (stream.isAbandoned) {
+      this.#settle(stream)
+      return
+    }
     const keptMs = this.#returnsLate(stream, program) ? reconnectLateMs : reconnectMs
     // A client that was cut off can have opened its next stream before this node noticed.
     const unansweredMs = performance.now() - (stream.owesSinceMs ?? performance.now())

@@ -78,11 +78,13 @@ test.each(['old', 'new'])(
 
 test('a silent stream stops counting only when the same client has a newer one', async () => {
   const { ask, open, countAfter } = connectClient()
-  open('a')
+  const close = open('a')
   ask()
   vi.advanceTimersByTime(2_000)
   open('b')
   expect(await countAfter(0)).toBe(3)
   open('a')
+  expect(await countAfter(0)).toBe(3)
+  close()
   expect(await countAfter(0)).toBe(3)
 })
