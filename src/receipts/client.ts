@@ -30,6 +30,8 @@ export interface Client {
 export interface Poll {
   /** Identifies the client among those that poll. */
   readonly id: string
+  /** True if the client's streams have the same id, which tells them from those of other processes. */
+  readonly hasOwnId?: boolean
   readonly description: ClientDescription
   /** The program, which may also have a stream. */
   readonly program: string

@@ -122,7 +122,7 @@ export class ConnectedClients {
   polled(poll: Poll): void {
     const id = digestOf(poll.id)
     const program = digestOf(poll.program)
-    const streams = this.#streamsOf.get(program)
+    const streams = poll.hasOwnId && !this.#streamsOfClient.has(id) ? undefined : this.#streamsOf.get(program)
     // Clients with a stream also load changes that do not fit an event.
     if (streams && !poll.isUnchanged) return
     if (!this.#polling.has(id)) {

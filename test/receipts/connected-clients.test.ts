@@ -21,6 +21,8 @@ function connectClient() {
     open,
     close,
     load: () => clients.polled({ ...poll, isUnchanged: true, startedMs: performance.now() }),
+    pollAs: (id: string) =>
+      clients.polled({ ...poll, id: `${poll.id} ${id}`, hasOwnId: true, isUnchanged: false, startedMs: 0 }),
     ask: () => void clients.ask(performance.now()),
     async countAfter(ms: number) {
       vi.advanceTimersByTime(ms)
@@ -86,5 +88,14 @@ test('a silent stream stops counting only when the same client has a newer one',
   open('a')
   expect(await countAfter(0)).toBe(3)
   close()
+  expect(await countAfter(0)).toBe(3)
+})
+
+test('a polling client counts next to the streams of its host, until it opens its own', async () => {
+  const { pollAs, open, countAfter } = connectClient()
+  pollAs('a')
+  open('b')
+  expect(await countAfter(0)).toBe(3)
+  open('a')
   expect(await countAfter(0)).toBe(3)
 })

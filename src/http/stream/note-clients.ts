@@ -78,8 +78,10 @@ export function pollOf(contact: Contact, { kind, isEvaluated, isUnchanged, start
   if ((isEvaluated && (etag ?? position) === undefined) || accept?.includes(';transient=true')) return undefined
   const program = programOf(contact)
   const poller = pollerOf(contact, program)
+  const clientId = clientIdIn(contact.headers)
   return {
-    id: isEvaluated ? `${poller} ${clientIdIn(contact.headers) ?? murmur32(JSON.stringify(contact.asked))}` : poller,
+    id: clientId || isEvaluated ? `${poller} ${clientId ?? murmur32(JSON.stringify(contact.asked))}` : poller,
+    hasOwnId: clientId !== undefined,
     description: describe(contact, kind),
     program,
     isUnchanged,
