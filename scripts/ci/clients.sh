@@ -110,8 +110,9 @@ check_published_jar() {
 
   [ -n "${CI_ALL:-}" ] || return 0
   have gradle || install_packages gradle
-  # Debian's Gradle predates modules.
-  rm "$work/module/src/main/java/module-info.java"
+  # Debian's Gradle predates modules and records.
+  rm -r "$work"/module/src/main/java/*
+  echo 'class Shop { flagsmesh.FlagsClient flags; }' >"$work/module/src/main/java/Shop.java"
   { echo 'apply plugin: "java"' && grep -E '^(repositories|dependencies) ' docs/guides/clients.md; } >"$work/module/build.gradle"
   check within "$work/module" gradle --no-daemon --quiet compileJava
 }
