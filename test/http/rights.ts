@@ -216,6 +216,7 @@ export const rights: readonly Right[] = [
       'GET /flags/:key/guards': none,
       'GET /flags/:key/history': ['authors', 'other environments'],
       'GET /flags/:key/history/:version': definition,
+      'GET /flags/:key/reach': none,
       'GET /flags/:key/usage': none,
       'GET /guards': none,
       'GET /guards/events': none,
@@ -249,7 +250,7 @@ export const rights: readonly Right[] = [
   {
     what: 'Read what covers the whole node',
     allowed: from('read', []),
-    requests: { 'GET /audit/verify': none, 'GET /flags/:key/reach': none, 'GET /metrics': ['other namespaces'] },
+    requests: { 'GET /audit/verify': none, 'GET /metrics': ['other namespaces'] },
   },
   {
     what: 'Change the settings of an environment',

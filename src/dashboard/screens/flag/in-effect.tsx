@@ -33,7 +33,7 @@ export function InEffect({ flagKey }: { readonly flagKey: string }) {
         setReceipt(found)
         if (isEverywhere(found)) return
       } catch (error) {
-        // Keys with restrictions may not see the clients, and older nodes do not know them.
+        // Older nodes have no receipts, or refuse them to restricted keys.
         const retryMs = retryMsOf(error)
         if (retryMs === undefined || !isWanted) return
         waitMs = Math.max(waitMs, retryMs)

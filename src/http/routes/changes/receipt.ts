@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { flagNotFound } from '../../../base/errors.ts'
+import { FlagsError, flagNotFound } from '../../../base/errors.ts'
 import { clientsNamedMax } from '../../../base/limits.ts'
 import { nodeTime } from '../../../base/node-time.ts'
 import type { Catalog } from '../../../catalog/ports.ts'
@@ -9,7 +9,7 @@ import type { FlagDefinition } from '../../../evaluation/model/model.ts'
 import { isOlder } from '../../../evaluation/model/version-order.ts'
 import type { ReceiptQuestion } from '../../../receipts/receipt.ts'
 import { type NodeReceipt, nodeReceipt, type receipt } from '../../../schemas/receipt.ts'
-import { readingAll } from '../../access/access.ts'
+import { reading } from '../../access/access.ts'
 import { addWarning } from '../../add-warning.ts'
 import { earlierMembersWarning } from '../../earlier-members.ts'
 import { missing } from '../../openapi/operation.ts'
@@ -72,8 +72,7 @@ export function receiptRoute(
     method: 'GET',
     url: '/flags/:key/reach',
     config: {
-      // The response names clients of all environments.
-      access: readingAll,
+      access: reading,
       operation: {
         tag: 'Flags',
         summary: 'Read where a version of a flag is in effect',
@@ -82,13 +81,15 @@ export function receiptRoute(
       },
     },
     schema: { params: keyParams, querystring: receiptQuery },
-    async handler({ params: { key }, query: { namespace, environment, version: asked } }, reply): Promise<Receipt> {
+    async handler(
+      { params: { key }, query: { namespace, environment, version: asked }, view },
+      reply,
+    ): Promise<Receipt> {
       addWarning(reply, earlierMembersWarning(node, 'receipts'))
       const version =
         asked ?? catalog.flags.get(namespace, key)?.version ?? catalog.flags.history(namespace, key, 1)[0]?.version
       if (version === undefined) throw flagNotFound(key)
-      // Other environments inherit from `default`.
-      const question = { key, namespace, version, ...(environment !== 'default' && { environment }) }
+      const question = { key, namespace, version, ...selectEnvironment(environment, view.environments) }
       const others = otherNodes(node)
       const memberIds = [node.id, ...others.map(({ id }) => id)]
       const uncounted = findUncounted(memberIds)
@@ -99,9 +100,26 @@ export function receiptRoute(
         ...others.map((member) => ask(member, question)),
         ...uncounted,
       ])
-      return { key, namespace, version, ...summaryOf(all, stopped), switch: switchOf(catalog, question, all) }
+      return {
+        key,
+        namespace,
+        version,
+        ...summaryOf(all, stopped),
+        switch: switchOf(catalog, question, all, view.authors),
+      }
     },
   })
+}
+
+/** Other environments inherit from `default`, so it stands for all clients, unless the caller may not see them. */
+function selectEnvironment(
+  named: string | undefined,
+  allowed: readonly string[] | undefined,
+): Pick<ReceiptQuestion, 'environment'> {
+  const environment = named ?? defaultEnvironment
+  if (allowed?.includes(environment) === false)
+    throw new FlagsError('FORBIDDEN', `Name one of these environments: ${allowed.join(', ')}.`)
+  return allowed || environment !== defaultEnvironment ? { environment } : {}
 }
 
 /** Returns the switch at the nodes that have the version, and what has changed it or will change it. */
@@ -109,6 +127,7 @@ function switchOf(
   { flags, log }: Catalog,
   { key, namespace, version, environment = defaultEnvironment }: ReceiptQuestion,
   all: readonly Asked[],
+  showsAuthors: boolean,
 ): Receipt['switch'] {
   const reached = all.flatMap(([, response]) => (response?.hasVersion ? response : []))
   const nodesWith = (state: boolean) => reached.filter(({ enabled }) => enabled === state).length
@@ -128,7 +147,11 @@ function switchOf(
     nodesOff: nodesWith(false),
     ...(!Number.isNaN(clientsOn) && { clientsOn }),
     next: steps.find(({ at, enabled }) => Date.parse(at) > nowMs && enabled !== isOn(flag, nowMs)),
-    replacedBy: later && { version: later.version, at: later.at, actor: later.actor.name, reason: later.reason },
+    replacedBy: later && {
+      version: later.version,
+      at: later.at,
+      ...(showsAuthors ? { actor: later.actor.name, reason: later.reason } : { actor: 'Someone' }),
+    },
   }
 }
 
