@@ -14,7 +14,7 @@ function startFired(catalog: Pick<CatalogCore, 'flags'>, flag: object) {
   const guards = automateRollouts({
     catalog,
     outcomes: {
-      tracker: { guards: () => [fired] },
+      tracker: { guards: () => [fired], guardSample: () => undefined },
       publish: () => {},
       inForce: () => ({
         guarded: [{ flag, environment: 'default', id: 'a' }],
@@ -53,7 +53,11 @@ test('a guard that cannot store its change logs the reason and tries again', asy
 test('a guard logs an error, unless another node or a user has changed the flag', async () => {
   const loggerFor = (code: ErrorCode) => {
     const write = () => Promise.reject(new FlagsError(code, 'rejected'))
-    return startFired({ write } as unknown as CatalogCore, { namespace: 'default', key: 'risky', version: '1' })
+    return startFired({ write, ruleset: { namespaces: () => [] } } as unknown as CatalogCore, {
+      namespace: 'default',
+      key: 'risky',
+      version: '1',
+    })
   }
   const [changed, full] = [loggerFor('VERSION_MISMATCH'), loggerFor('RULESET_TOO_LARGE')]
   const newer = 'rollout not changed, because the flag has a newer version'
