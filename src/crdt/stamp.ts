@@ -1,3 +1,4 @@
+import { wallMsOf } from '../base/register.ts'
 import { joinFlat } from '../base/text/join-flat.ts'
 
 declare const brand: unique symbol
@@ -40,4 +41,10 @@ export function isIssuable(stamp: Stamp): boolean {
 
 export function counterOf(stamp: Stamp): number {
   return stamp === noStamp ? 0 : Number.parseInt(stamp.slice(12, 16), 16)
+}
+
+/** Returns the stamp directly after `stamp`, for a record that every node derives without coordination. */
+export function stampAfter(stamp: Stamp, writer: Writer): Stamp {
+  const [wallMs, counter] = [wallMsOf(stamp), counterOf(stamp)]
+  return counter < counterMax ? makeStamp(wallMs, counter + 1, writer) : makeStamp(wallMs + 1, 0, writer)
 }

@@ -45,6 +45,8 @@ export interface RestorePlan {
   readonly isClone: boolean
   /** See `restoreMarkerKey`. */
   readonly marker: RegisterRecord
+  /** Stored instead of the backup's records with the same keys. */
+  readonly replacements: ReadonlyMap<string, RegisterRecord>
 }
 
 /** Copies an open database to a new file, while it continues to store writes. */
@@ -93,10 +95,11 @@ export function* verifyBackup(path: string, name = path): Steps<Backup> {
 }
 
 /** Yields what a restore stores, one record at a time, because a small node has no memory for a second copy. */
-export function* restoredRecords({ backup, isClone, marker }: RestorePlan): Generator<RegisterRecord> {
+export function* restoredRecords({ backup, isClone, marker, replacements }: RestorePlan): Generator<RegisterRecord> {
   using database = new DatabaseSync(backup.path, { readOnly: true })
   for (const record of readRegisters(database))
-    if (record.key !== restoreMarkerKey && !(isClone && isWebhookKey(record.key))) yield record
+    if (record.key !== restoreMarkerKey && !(isClone && isWebhookKey(record.key)))
+      yield replacements.get(record.key) ?? record
   yield marker
 }
 

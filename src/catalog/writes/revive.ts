@@ -1,7 +1,6 @@
-import { wallMsOf } from '../../base/register.ts'
 import { parseRegisterKey } from '../../base/register-keys.ts'
 import type { RegisterRecord } from '../../crdt/register.ts'
-import { counterMax, counterOf, makeStamp, type Stamp } from '../../crdt/stamp.ts'
+import { type Stamp, stampAfter } from '../../crdt/stamp.ts'
 import { type Envelope, openEnvelope } from '../../evaluation/ruleset/envelope.ts'
 import type { Origin } from '../../replica/incomplete-writes.ts'
 
@@ -77,10 +76,7 @@ function isEarlierWrite(winner: Envelope | undefined, ended: string, written: st
 
 /** Returns the stamp after `stamp`. Later writes get greater stamps here, too. */
 function after(stamp: Stamp, written: string): Stamp {
-  const wallMs = wallMsOf(stamp)
-  const counter = counterOf(stamp)
-  const writer = written.slice(0, 16)
-  return counter < counterMax ? makeStamp(wallMs, counter + 1, writer) : makeStamp(wallMs + 1, 0, writer)
+  return stampAfter(stamp, written.slice(0, 16))
 }
 
 function readStart({ value }: RegisterRecord): string {

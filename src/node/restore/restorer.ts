@@ -10,6 +10,7 @@ import type { CatalogCore } from '../../catalog/catalog.ts'
 import type { WriteFence } from '../../catalog/writes/write-fence.ts'
 import type { Config } from '../../config/config.ts'
 import { emptyRoot } from '../../crdt/digest.ts'
+import type { RegisterRecord } from '../../crdt/register.ts'
 import { makeStamp, noStamp } from '../../crdt/stamp.ts'
 import type { RestoreUpload } from '../../http/services.ts'
 import { memoryBytes, memoryToRestore } from '../../http/transport/memory.ts'
@@ -18,6 +19,7 @@ import { type Backup, type RestorePlan, restoredRecords, verifyBackup } from '..
 import { temporaryPathIn } from '../../storage/data-directory.ts'
 import { findMallocTrim } from '../../storage/freed-memory.ts'
 import type { SqliteStore } from '../../storage/sqlite-store.ts'
+import { suspendMissedRelease } from './suspend-missed-release.ts'
 
 /** Leaves time for the restore itself within the 60 seconds that common proxies wait for a response. */
 const peersWaitMs = 30_000
@@ -51,7 +53,7 @@ export class Restorer {
     const path = temporaryPathIn(config.dataDir)
     try {
       await saveTo(path)
-      const plan = this.plan(await yieldEvery(verifyBackup(path, 'The file')))
+      const plan = await this.plan(await yieldEvery(verifyBackup(path, 'The file')))
       const peers = rules.peers().map(({ address }) => address)
       await runWrite(({ slot }) => this.#restoreInTurn(plan, slot.fence))
       await this.#awaitPeers(peers)
@@ -62,7 +64,7 @@ export class Restorer {
   }
 
   /** Throws TOO_LARGE if the node would run out of memory, now and at every restart. */
-  plan(backup: Backup): RestorePlan {
+  async plan(backup: Backup): Promise<RestorePlan> {
     const { config, now } = this.#deps
     const neededBytes = memoryToRestore(backup)
     if (neededBytes > memoryBytes()) {
@@ -72,7 +74,13 @@ export class Restorer {
     // A time in the future would silence the webhooks until then.
     const stamp = makeStamp(Math.floor(Math.min(backup.createdWallMs, now().wallMs)), 0, backup.id)
     const marker = { key: restoreMarkerKey, stamp, seen: noStamp, value: new TextEncoder().encode('{"schema":1}') }
-    return { backup, marker, isClone: backup.cluster !== null && backup.cluster !== config.cluster }
+    const isClone = backup.cluster !== null && backup.cluster !== config.cluster
+    const plan = { backup, marker, isClone, replacements: new Map<string, RegisterRecord>() }
+    await forEachYielding(restoredRecords(plan), (record) => {
+      const suspended = suspendMissedRelease(record, backup.createdWallMs, now().wallMs)
+      if (suspended) plan.replacements.set(record.key, suspended)
+    })
+    return plan
   }
 
   /** The caller has made sure that the cluster has no other data. */

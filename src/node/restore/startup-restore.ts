@@ -39,7 +39,7 @@ export async function restoreAtStartup(path: string, deps: StartupRestoreDeps): 
   const { config, rules, restorer, logger } = deps
   if (!restorer || rules.root() !== emptyRoot)
     return logger.warn({ reason: '--restore has already been applied to this data directory' }, 'setting ignored')
-  const plan = restorer.plan(await yieldEvery(verifyBackup(path)))
+  const plan = await restorer.plan(await yieldEvery(verifyBackup(path)))
   const peers = await findPeersWithData(deps)
   if (peers.length > 0 && !(await isAnyRestoredFrom(deps.mesh, peers, plan.backup.id)))
     throw hasData(

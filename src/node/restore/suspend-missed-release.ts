@@ -1,0 +1,34 @@
+import { rolloutOf } from '../../authoring/edits/keep-hashes.ts'
+import { findRelease } from '../../authoring/releases/plan.ts'
+import { atTime, isSuspended, suspend } from '../../authoring/releases/states.ts'
+import type { RegisterRecord } from '../../crdt/register.ts'
+import { makeStamp, stampAfter } from '../../crdt/stamp.ts'
+import type { Targeting } from '../../evaluation/model/model.ts'
+import { openEnvelope, packData, unpackData } from '../../evaluation/ruleset/envelope.ts'
+
+/**
+ * Returns a replacement for a record whose release would skip the steps that fell due after the backup. The release
+ * is suspended at the time of the backup, and `findClockChanges` resumes it from there. All nodes compute the same
+ * record, and it yields to any later write by a person.
+ */
+export function suspendMissedRelease(
+  { key, stamp, value }: RegisterRecord,
+  backupMs: number,
+  nowMs: number,
+): RegisterRecord | undefined {
+  const envelope = value && key.includes('|targeting|') ? openEnvelope(value) : undefined
+  if (typeof envelope !== 'object' || !envelope.rollout) return undefined
+  const targeting = unpackData(envelope) as Targeting
+  const rollout = rolloutOf(targeting.fallthrough)
+  const release = findRelease(rollout)
+  if (!rollout || !release?.dates || isSuspended(release, backupMs)) return undefined
+  if (!rollout.schedule?.some(({ at }) => Date.parse(at) > backupMs && Date.parse(at) <= nowMs)) return undefined
+  const suspended = suspend(rollout, release, backupMs)
+  if (suspended === rollout) return undefined
+
+  const { schema, birth, ended, written = stamp, follows = written, ...others } = envelope
+  const data = packData({ ...targeting, fallthrough: { rollout: atTime(suspended, backupMs) } })
+  const json = JSON.stringify({ schema, birth: birth || stamp, ended, follows, ...others, ...data })
+  const writer = makeStamp(Math.floor(backupMs), 0, '')
+  return { key, stamp: stampAfter(stamp, writer), seen: stamp, value: new TextEncoder().encode(json) }
+}
