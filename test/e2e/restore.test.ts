@@ -7,6 +7,7 @@ import { text } from 'node:stream/consumers'
 import { gzipSync } from 'node:zlib'
 import { expect, onTestFinished, test } from 'vitest'
 import { backupBytesMax } from '../../src/base/limits.ts'
+import type { Rollout } from '../../src/evaluation/model/model.ts'
 import { ask, convergence, flagKeysOf, meshOf } from '../support/cluster/api.ts'
 import { makeDirectory, type NodeProcess, runMain, startNode, uniqueCluster } from '../support/cluster/node-process.ts'
 
@@ -141,4 +142,22 @@ test('a backup survives empty nodes, and later backups to a hard link', async ()
   linkSync(file, `${file}.today`)
   expect(await run(original, 'backup', `${file}.today`)).toMatchObject({ code: 0 })
   expect(readFileSync(file).equals(content)).toBe(true)
+})
+
+test('a restored release continues at the step of the backup', async () => {
+  const { original, file } = await backUp()
+  const readRollout = async (node: NodeProcess) =>
+    ((await ask(node, 'GET', '/flags/f0'))?.body.fallthrough as { rollout: Rollout } | undefined)?.rollout
+  await run(original, 'rollout', 'f0', '0')
+  expect(await run(original, 'release', 'f0', '--steps', '5,50,100', '--every', '1h')).toMatchObject({ code: 0 })
+  const weights = (await readRollout(original))?.weights
+  await run(original, 'backup', file)
+  await original.end('SIGKILL')
+  const dayMs = 86_400_000
+  const clock = new URL('../compatibility/clock.ts', import.meta.url)
+  const env = { NODE_OPTIONS: `--import=${clock}`, PROMISES_CLOCK_MS: String(dayMs) }
+  const later = await startNode({ dataDir: makeDirectory(), cluster: uniqueCluster(), args: options, env })
+  expect(await run(later, 'restore-backup', file)).toMatchObject({ code: 0 })
+  const afterRestore = { at: expect.toSatisfy((at: string) => Date.parse(at) > Date.now() + dayMs) }
+  await expect.poll(() => readRollout(later)).toMatchObject({ weights, schedule: [afterRestore, afterRestore] })
 })
