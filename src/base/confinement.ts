@@ -15,7 +15,7 @@ export function uniteNames(lists: readonly Names[]): Names {
 }
 
 /** Returns the environments that any of the scopes allows in a namespace, or for undefined in every namespace. */
-export function allowedEnvironments(scopes: readonly Confinement[], namespace: string | undefined): Names {
+function allowedEnvironments(scopes: readonly Confinement[], namespace: string | undefined): Names {
   const asked = namespace === undefined ? undefined : [namespace]
   return uniteNames(
     scopes.filter(({ namespaces }) => includesAll(namespaces, asked)).map(({ environments }) => environments),
