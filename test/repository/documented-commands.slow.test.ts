@@ -184,7 +184,11 @@ async function releaseAsTeam(
   async function run(key: string, command: string) {
     const settings = `export FLAGS_API_KEY=${key} FLAGS_NAMESPACE=${namespace}`
     const curl = 'curl() { command curl -H "x-api-key: $FLAGS_API_KEY" "$@"; }'
-    const [{ output = '', code = 1 } = {}] = await shell([{ page: '', command: [settings, curl, command].join('\n') }])
+    // Each command gets a new shell, but the incident guide sets a variable.
+    const keepVersion = `version=$(cat .version 2>/dev/null || true); trap 'echo "$version" >.version' EXIT`
+    const [{ output = '', code = 1 } = {}] = await shell([
+      { page: '', command: [settings, curl, keepVersion, command].join('\n') },
+    ])
     return { output: output.replace(` -n ${namespace}`, ''), code }
   }
   const proposed = []
