@@ -23,7 +23,7 @@ async function startMixedMesh(release: string) {
     return output
   }
   await convergence([old, current])
-  await expect.poll(async () => (await run('members')).out).toMatch(/ old .* (0\.3\.0|0\.5\.0-dev)\n/)
+  await expect.poll(async () => (await run('members')).out).toMatch(/ old .* (0\.3\.0|0\.5\.0(-dev)?)\n/)
   await run('create', 'a', '--on')
   return { old, current, run }
 }
