@@ -115,3 +115,28 @@ test('a segment takes the column with the users from an exported table, and says
   expect(await set('beta', '--users', unclear)).toContain('Select the one with the users: --column (id, email).')
   expect(await set('beta', '--column', 'id')).toContain('--column needs --users FILE.')
 })
+
+test.each([
+  ['rule', 'add', 'f', '--if', 'targetingKey eq ann'],
+  ['target', 'f', 'ann'],
+])('undoing %s --only after the flag went on releases it to nobody', async (...words) => {
+  const { run } = await createNodeToAsk()
+  const json = async (...args: string[]) => JSON.parse((await run(...args, '-e', 'production', '--json')).out)
+  const values = () => Promise.all(['ann', 'bob'].map(async (user) => (await json('eval', 'f', '-u', user)).value))
+  await run('init', 'staging', 'production')
+  await run('create', 'f')
+  await json(...words, '--serve', 'on', '--only')
+  const { version } = await json('get', 'f')
+  await json('on', 'f')
+  expect(await values()).toEqual([true, false])
+  await run('undo', version)
+  expect(await values()).toEqual([false, false])
+})
+
+test('repeating a rule with --only does not add it again', async () => {
+  const { run } = await createNodeToAsk()
+  await run('create', 'f')
+  for (const more of [[], ['--only']]) await run('rule', 'add', 'f', '--if', 'plan eq pro', '--serve', 'on', ...more)
+  const flag = JSON.parse((await run('get', 'f', '--json')).out)
+  expect(flag).toMatchObject({ rules: [{ serve: { variation: 'on' } }], fallthrough: { variation: 'off' } })
+})

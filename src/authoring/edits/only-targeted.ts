@@ -1,9 +1,12 @@
-import { settingsIn } from '../../evaluation/model/effective-settings.ts'
+import { listFlagEnvironments, settingsIn } from '../../evaluation/model/effective-settings.ts'
 import type { FlagDefinition, Targeting } from '../../evaluation/model/model.ts'
 import { weightsOf } from '../../evaluation/model/served.ts'
+import { canBeOn } from '../../evaluation/model/stop.ts'
+import { sameJson } from '../../evaluation/model/values/same-json.ts'
 import { percentageOf } from '../releases/plan.ts'
 import { hasStepsLeft } from '../releases/states.ts'
 import { rolloutOf } from './keep-hashes.ts'
+import { withSettingsIn } from './with-settings.ts'
 
 /** Returns the default rule that leaves out every user whom no rule or target selects. */
 export function serveOthersOff(flag: FlagDefinition, environment: string): { readonly variation: string } | undefined {
@@ -19,4 +22,20 @@ export function servesOnly(variation: string, { rules = [], fallthrough }: Targe
     if (rollout && (rollout.coverage !== undefined || hasStepsLeft(rollout, nowMs))) return false
     return percentageOf(weightsOf(serve, nowMs), variation) === 100
   })
+}
+
+/**
+ * Returns what an undo of the change from `before` to `after` should restore. If the change limited a flag to some
+ * users before it went on, everyone else stays off: the earlier default rule was never served.
+ */
+export function keepOthersOff(before: FlagDefinition, after: FlagDefinition, current: FlagDefinition): FlagDefinition {
+  return listFlagEnvironments(current).reduce((restored, name) => {
+    const [former, limited] = [settingsIn(restored, name).targeting, settingsIn(after, name)]
+    const { fallthrough, rules, overrides } = limited.targeting
+    if (limited.enabled || !canBeOn(settingsIn(current, name))) return restored
+    if (sameJson([former.rules, former.overrides], [rules, overrides])) return restored
+    const leftOthersOff =
+      sameJson(fallthrough, serveOthersOff(after, name)) && !sameJson(fallthrough, former.fallthrough)
+    return leftOthersOff ? withSettingsIn(restored, name, { fallthrough }) : restored
+  }, before)
 }

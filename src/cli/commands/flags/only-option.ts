@@ -1,5 +1,8 @@
 import { Option } from 'commander'
+import { rolloutOf } from '../../../authoring/edits/keep-hashes.ts'
 import { serveOthersOff, servesOnly } from '../../../authoring/edits/only-targeted.ts'
+import { findRelease } from '../../../authoring/releases/plan.ts'
+import { hasStepsLeft } from '../../../authoring/releases/states.ts'
 import { defaultEnvironment, settingsIn } from '../../../evaluation/model/effective-settings.ts'
 import type { Flag, Targeting } from '../../../evaluation/model/model.ts'
 import { CommandError } from '../../command-error.ts'
@@ -21,10 +24,20 @@ export function patchOthers(
 ): Pick<Targeting, 'fallthrough'> {
   const fallthrough = serveOthersOff(flag, environment)
   const canLeaveOff = fallthrough !== undefined && fallthrough.variation !== serve
-  if (only && canLeaveOff) return { fallthrough }
-  if (only)
-    throw new CommandError(`--only needs an off variation other than ${serve} for everyone else. Nothing was changed.`)
   const { targeting } = settingsIn(flag, environment)
+  if (only && !canLeaveOff)
+    throw new CommandError(
+      fallthrough
+        ? `--only gives ${serve} to everyone else, so --serve needs another variation.`
+        : `--only gives everyone else the off variation, but ${flag.key} has none. Set its offVariation first.`,
+    )
+  if (only) {
+    const rollout = rolloutOf(targeting.fallthrough)
+    // The node warns about releases.
+    if (rollout && !findRelease(rollout) && hasStepsLeft(rollout, Date.now()))
+      warn('--only cancels the scheduled steps of the rollout')
+    return { fallthrough }
+  }
   if (servesOnly(serve, { ...targeting, rules: targeting.rules?.slice(place) }, Date.now())) {
     const advice = canLeaveOff ? '. Use --only to leave them off' : ''
     warn(`this makes no difference, because everyone else also gets ${serve} while ${flag.key} is on${advice}`)

@@ -2,6 +2,7 @@ import type { Command } from 'commander'
 import { defaultEnvironment, settingsIn } from '../../../evaluation/model/effective-settings.ts'
 import { placeOfNewRule } from '../../../evaluation/model/existing-users.ts'
 import type { Flag, Rule as StoredRule, Targeting } from '../../../evaluation/model/model.ts'
+import { sameJson } from '../../../evaluation/model/values/same-json.ts'
 import { CommandError } from '../../command-error.ts'
 import { pathOf } from '../../connection/api-client.ts'
 import { editFlag } from '../../connection/edit-flags.ts'
@@ -67,6 +68,11 @@ export function addRuleCommands(program: Command, start: Start): void {
           for (const mistake of new Set(options.if.flatMap((text) => conditionMistakes(text, rules))))
             session.warn(mistake)
           const added: Rule = { ...(id !== undefined && { id }), if: condition, serve: { variation: serve } }
+          // People repeat the command with `--only` after its warning.
+          if (options.only && !first && rules.some((rule) => sameJson({ ...rule, id }, { ...added, id }))) {
+            const message = `${key} already has this rule, and now leaves everyone else off`
+            return write(conditional, key, { rules, ...patchOthers(session, flag, options), reason, message })
+          }
           const place = first ? 0 : placeOfNewRule(rules as readonly StoredRule[])
           const kept = !first && place < rules.length ? ', before the rules that keep existing users' : ''
           await write(conditional, key, {
