@@ -36,7 +36,7 @@ const switchingOn = signal<(Switching & { readonly affected: readonly string[] }
  * leaves out unsaved changes.
  */
 export function toggle(flag: Flag, environment: string): void {
-  if (!may('write') || flipping.peek().has(`${flag.key}|${environment}`)) return
+  if (!may('write', environment) || flipping.peek().has(`${flag.key}|${environment}`)) return
   const enabled = !servedIn(flag, environment, Date.now()).enabled
   const affected = enabled ? environmentsSwitched(flag, environment, true) : []
   const isAsked = affected.some((name) => isProduction(name) || protections.peek().has(name) || draftIn(flag, name))
@@ -47,7 +47,7 @@ export function toggle(flag: Flag, environment: string): void {
 export function Switch({ flag, environment, enabled, isLarge, onToggle }: SwitchProps) {
   const target = flipping.value.get(`${flag.key}|${environment}`)
   const isOn = target ?? enabled
-  const isAllowed = may('write')
+  const isAllowed = may('write', environment)
   return (
     <button
       type="button"
@@ -65,7 +65,7 @@ export function Switch({ flag, environment, enabled, isLarge, onToggle }: Switch
 
 /** Turns a flag off after a confirmation. Shown while it is on. */
 export function KillSwitch({ flag, environment }: Switching) {
-  if (!may('write') || !servedIn(flag, environment, now.value).enabled) return null
+  if (!may('write', environment) || !servedIn(flag, environment, now.value).enabled) return null
   return (
     <Button
       look="danger"

@@ -5,7 +5,7 @@ import { readStream } from '../api/stream.ts'
 import type { Self } from '../api/types.ts'
 import { type FlagsEvent, forgetFlags, onFlags } from './flags.ts'
 import { mesh, refreshMesh } from './mesh.ts'
-import { may, namespace, self } from './scope.ts'
+import { hasRoleHere, namespace, self } from './scope.ts'
 
 /** Time at which the connection was lost. Undefined while the node responds. */
 export const lostSince = signal<Date | undefined>(undefined)
@@ -106,7 +106,7 @@ async function identify(signal: AbortSignal): Promise<void> {
   self.value = found
   // A key with restricted namespaces starts in one of them. Later, only the user selects another one.
   const isGuest =
-    namespace.peek() === 'default' && !may(found.role) && !globalThis.location?.search.includes('namespace=')
+    namespace.peek() === 'default' && !hasRoleHere(found.role) && !globalThis.location?.search.includes('namespace=')
   if (isNewKey && found.namespaces.length > 0 && (isGuest || !found.namespaces.includes(namespace.peek())))
     namespace.value = found.namespaces[0] as string
 }

@@ -94,9 +94,15 @@ function grantsHere(role: Role): readonly Confinement[] {
   return grants.filter((grant) => roles.indexOf(grant.role) >= roles.indexOf(role))
 }
 
-/** Returns whether the user has this role, or a higher one, in the selected namespace. */
-export function may(role: Role): boolean {
+/** Returns whether the user has this role, or a higher one, anywhere in the selected namespace. */
+export function hasRoleHere(role: Role): boolean {
   return grantsHere(role).length > 0
+}
+
+/** Like `hasRoleHere`, but writes also need the environment, because another grant may only let the user read it. */
+export function may(role: Role, name = environment.value): boolean {
+  if (role !== 'write' || !self.value?.grants) return hasRoleHere(role)
+  return grantsHere(role).some((grant) => includesAll(grant.environments, [name]))
 }
 
 /** Returns the most important environments in their usual order, so that all screens show the same ones. */

@@ -74,7 +74,7 @@ function limit(
   allowed: readonly string[],
 ): void {
   if (reach === 'none') return
-  if (reach === 'whole') throw outside(`This request reads every ${name}`, name, allowed)
+  if (reach === 'whole') throw outside(request, `This request reads every ${name}`, name, allowed)
   const query = request.query as Record<string, Query[string]>
   // A shortcut for ordinary evaluations, where the code below would take half of the time of the key check. A missing
   // parameter means `default`.
@@ -83,11 +83,22 @@ function limit(
   if (named === undefined && reach === 'all' && allowed.length > 1) return
   const meant = named ?? impliedName(allowed)
   const next = named === undefined ? ` Set \`${name}\` to one of them.` : ''
-  if (!allowed.includes(meant)) throw outside(`The request is for the ${name} ${meant}`, name, allowed, next)
+  if (!allowed.includes(meant)) throw outside(request, `The request is for the ${name} ${meant}`, name, allowed, next)
   // The route then uses the value that was checked, not a default of its own.
   if (query[name] !== meant) query[name] = meant
 }
 
-function outside(what: string, name: string, allowed: readonly string[], next = ''): FlagsError {
+function outside(
+  { caller }: FastifyRequest,
+  what: string,
+  name: string,
+  allowed: readonly string[],
+  next = '',
+): FlagsError {
+  if (caller?.grants)
+    return new FlagsError(
+      'FORBIDDEN',
+      `${what}, but none of your grants has the role, namespace and environment for it.`,
+    )
   return new FlagsError('FORBIDDEN', `${what}, but the key is restricted to the ${name} ${allowed.join(', ')}.${next}`)
 }

@@ -24,11 +24,11 @@ export function selectGrants(request: FastifyRequest, access: Access, caller: Ca
     access[name] === 'none' || access[name] === 'whole'
       ? undefined
       : (single(query as Query, name) ?? (access[name] === 'header' ? scopeHeader(request.headers, name) : undefined))
+  const findMeant = (name: 'namespace' | 'environment', implied: string) =>
+    findNamed(name) ?? (access[name] === 'default' || access[name] === 'header' ? implied : undefined)
   // The strongest grant supplies the defaults, so a team member needs no `-n`.
-  const findMeant = (name: 'namespace' | 'environment') =>
-    findNamed(name) ??
-    (access[name] === 'default' || access[name] === 'header' ? impliedName(caller[`${name}s`]) : undefined)
-  const meant = { namespace: findMeant('namespace'), environment: findMeant('environment') }
+  const namespace = findMeant('namespace', impliedName(caller.namespaces))
+  const meant = { namespace, environment: findMeant('environment', implyEnvironment(caller, namespace)) }
   const allows = (grant: GrantedRights, name: 'namespace' | 'environment') =>
     access[name] === 'whole'
       ? !grant[`${name}s`]
@@ -48,6 +48,13 @@ export function selectGrants(request: FastifyRequest, access: Access, caller: Ca
     }
   }
   return caller
+}
+
+/** Falls back to the grants of a namespace if they do not allow the strongest grant's environment. */
+function implyEnvironment({ environments, grants = [] }: Caller, namespace: string | undefined): string {
+  const preferred = impliedName(environments)
+  const allowed = namespace === undefined ? undefined : focusScopes(grants, namespace).environments
+  return includesAll(allowed, [preferred]) ? preferred : impliedName(allowed)
 }
 
 /** Returns the roles with which a request can succeed, the preferred one first. */

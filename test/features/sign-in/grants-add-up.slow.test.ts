@@ -110,3 +110,16 @@ test('several grants allow and reveal exactly what each of them does on its own'
   ]
   await fc.assert(property, { numRuns: 12, endOnFailure: true, unbiased: true, examples: [[crossed]] })
 })
+
+test('a grant in another namespace does not change the environment that a request implies', async () => {
+  const bed = await createPeopleTestbed()
+  await plant(bed)
+  for (const scope of [
+    { role: 'admin', namespaces: ['bank'] },
+    { role: 'write', namespaces: ['shop'], environments: ['live'] },
+  ])
+    await bed.as(adminKey, 'POST', '/grants', { claim: 'groups', value: scope.role, ...scope })
+  const ask = (query: string) => bed.as(bed.session('ada', ['admin', 'write']), 'GET', `/flags/vip/evaluate?${query}`)
+  expect((await ask('namespace=shop')).status).toBe(200)
+  expect(JSON.stringify(await ask('namespace=shop&environment=qa'))).toContain('none of your grants')
+})
