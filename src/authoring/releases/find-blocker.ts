@@ -1,10 +1,13 @@
+import { compileWindow } from '../../evaluation/compile/time/time-window.ts'
 import { settingsIn } from '../../evaluation/model/effective-settings.ts'
-import type { FlagDefinition, Prerequisite } from '../../evaluation/model/model.ts'
+import type { FlagDefinition, Prerequisite, Rule } from '../../evaluation/model/model.ts'
 import { servedIn } from '../../evaluation/model/served.ts'
+import { nameText } from '../description/value-text.ts'
+import { weeklyHours } from '../edits/weekly-hours.ts'
 
 type FindFlag = (namespace: string, key: string) => FlagDefinition | undefined
 
-/** Returns a prerequisite that no user meets, so that the flag is served to nobody even while it is on. */
+/** Names what keeps a flag from all users even while it is on: its weekly hours, or a prerequisite that nobody meets. */
 export function findBlocker(
   flag: FlagDefinition,
   environment: string,
@@ -16,7 +19,10 @@ export function findBlocker(
   function search(dependent: FlagDefinition): string | undefined {
     if (!known.has(dependent.key)) {
       known.set(dependent.key, undefined)
-      known.set(dependent.key, settingsIn(dependent, environment).targeting.prerequisites?.find(isUnmet)?.flag)
+      const { prerequisites, rules = [] } = settingsIn(dependent, environment).targeting
+      const unmet = prerequisites?.find(isUnmet)
+      if (unmet) known.set(dependent.key, `its prerequisite ${nameText(unmet.flag)}`)
+      else if (isOutsideHours(rules, nowMs)) known.set(dependent.key, 'its weekly hours')
     }
     return known.get(dependent.key)
   }
@@ -30,4 +36,14 @@ export function findBlocker(
     return isUniform && served.weights.every(({ variation, weight }) => weight === 0 || !variations.includes(variation))
   }
   return search(flag)
+}
+
+function isOutsideHours(rules: readonly Rule[], nowMs: number): boolean {
+  const hours = weeklyHours(rules)
+  try {
+    return hours !== undefined && !compileWindow(hours)(nowMs)
+  } catch {
+    // Validation reports an invalid window.
+    return false
+  }
 }

@@ -66,3 +66,14 @@ export function percentageOf(weights: readonly Weight[], variation: string): num
 export function areGrowing(steps: readonly number[]): boolean {
   return steps.every((step, index) => step > (steps[index - 1] ?? -1))
 }
+
+/** True if `current` has started the steps of `earlier` again, as `release --resume` does. */
+export function isEarlierAttempt(earlier: Release, current: Release): boolean {
+  const identify = ({ variation, percentages, everyMs }: Release) => [variation, percentages, everyMs]
+  const firstMs = ({ dates }: Release) => Date.parse(dates?.[0] ?? '')
+  return (
+    earlier.everyMs !== undefined &&
+    sameJson(identify(earlier), identify(current)) &&
+    firstMs(earlier) < firstMs(current)
+  )
+}

@@ -5,7 +5,7 @@ import { rolloutIn } from '../../evaluation/model/served.ts'
 import { sameJson } from '../../evaluation/model/values/same-json.ts'
 import { withoutUndefined } from '../../evaluation/model/values/well-formed.ts'
 import { withSettingsIn } from '../edits/with-settings.ts'
-import { findRelease, isSamePlan, percentageOf, splitSchedule, withoutClock } from './plan.ts'
+import { findRelease, isEarlierAttempt, isSamePlan, percentageOf, splitSchedule, withoutClock } from './plan.ts'
 import { atTime, hasStepsLeft, isFinished } from './states.ts'
 
 // Files hold plans. The weights that a release or a bandit has reached are state, which a file does not change.
@@ -37,7 +37,8 @@ export function keepProgress(
     if (current.release && sameJson(sent, atTime(current, nowMs))) return current
     if (restarts && !hasStepsLeft(current, 0)) return sent
     const [plan, release] = [findRelease(sent), findRelease(current)]
-    if (!plan || !release || !isSamePlan(plan, release) || !followsPlan(sent, plan)) return sent
+    if (!plan || !release || !followsPlan(sent, plan)) return sent
+    if (!isSamePlan(plan, release) && !isEarlierAttempt(plan, release)) return sent
     const findSettings = (rollout: Rollout, own: Release) => [
       listVariations(rollout),
       splitSchedule(rollout, own).fixed,

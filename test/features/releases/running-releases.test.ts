@@ -349,3 +349,27 @@ test.each(['rollback', 'import'])(
     expect([await after(9), await after(2)]).toEqual(['On for 25%', 'On for 50%'])
   },
 )
+
+test.each(['', ' --min-users 1'])(
+  'an earlier attempt of "release%s" does not advance a resumed one',
+  heavy,
+  async (option) => {
+    const { run, get, post, after } = await company()
+    for (const line of [release + option, 'release pay --next -e production']) await run(line)
+    expect(await after(1)).toBe('On for 50%')
+    const [{ version }, file] = [await get('/flags/pay'), await get('/export')]
+    for (const line of ['off pay --hold', 'release pay --resume']) await run(`${line} -e production`)
+    await post('/import', file)
+    expect(await after(1)).toBe('On for 25%')
+    await run(`rollback pay ${version}`)
+    expect(await after(1)).toBe('On for 25%')
+  },
+)
+
+test('a release stands still outside its weekly hours', heavy, async () => {
+  vi.setSystemTime(new Date(Date.now() + 86_400_000).setUTCHours(16, 55))
+  const { run, after } = await company()
+  for (const line of [release, 'hours pay 09:00-17:00 -e production']) await run(line)
+  for (const minutes of [6, 16 * 60, 3]) expect(await after(minutes)).toContain('25%')
+  expect(await after(2)).toContain('50%')
+})

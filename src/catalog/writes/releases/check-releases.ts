@@ -1,9 +1,9 @@
 import { rolloutOf } from '../../../authoring/edits/keep-hashes.ts'
 import { withSettingsIn } from '../../../authoring/edits/with-settings.ts'
 import { findBlocker } from '../../../authoring/releases/find-blocker.ts'
-import { findRelease, isSamePlan } from '../../../authoring/releases/plan.ts'
-import { mapRollouts } from '../../../authoring/releases/progress.ts'
-import { atTime, resume, suspend } from '../../../authoring/releases/states.ts'
+import { findRelease, isSamePlan, percentageOf } from '../../../authoring/releases/plan.ts'
+import { keepProgress, mapRollouts } from '../../../authoring/releases/progress.ts'
+import { atTime, hasStepsLeft, resume, suspend } from '../../../authoring/releases/states.ts'
 import { isOnAt } from '../../../evaluation/compile/time/schedule.ts'
 import type { EffectiveSettings } from '../../../evaluation/model/effective-settings.ts'
 import { listFlagEnvironments, settingsIn } from '../../../evaluation/model/effective-settings.ts'
@@ -36,16 +36,16 @@ function hasRelease(flag: FlagDefinition | null): boolean {
 }
 
 function settleReleases(write: PendingWrite, change: ResourceChange, requested: FlagDefinition): FlagDefinition {
-  const { named, takesStopsOf = [] } = findIntent(write.options, change)
+  const { named, returnsTo, takesStopsOf = [] } = findIntent(write.options, change)
   const stored = (change.before ?? undefined) as FlagDefinition | undefined
   // A release continues under a new key.
   const formerKey = renamedTo(stored) ?? (stored ? undefined : takesStopsOf[0])
   const before = formerKey === undefined ? stored : write.stored.flag(change.namespace, formerKey)
   const isEdit = typeof named !== 'string' && !named?.isDefinition
-  const after =
-    before && isEdit
-      ? mapRollouts(requested, (rollout, name) => carryPlan(rolloutIn(before, name), rollout))
-      : requested
+  const after = mapRollouts(requested, (rollout, name) => {
+    if (before && isEdit) return carryPlan(rolloutIn(before, name), rollout)
+    return before && returnsTo ? (limitRollback(before, requested, name, write.nowMs) ?? rollout) : rollout
+  })
 
   // `default` comes first. An environment gets its own copy only if it could not inherit the result.
   return listFlagEnvironments(after).reduce((result, environment) => {
@@ -53,6 +53,20 @@ function settleReleases(write: PendingWrite, change: ResourceChange, requested: 
     if (!rollout || sameJson(rollout, rolloutIn(result, environment))) return result
     return withSettingsIn(result, environment, { fallthrough: { rollout } })
   }, after)
+}
+
+/** Returns the present progress if a rollback would move a release to a later step of the same plan. */
+function limitRollback(
+  before: FlagDefinition,
+  requested: FlagDefinition,
+  environment: string,
+  nowMs: number,
+): Rollout | undefined {
+  const [current, sent] = [rolloutIn(before, environment), rolloutIn(requested, environment)]
+  const variation = findRelease(current)?.variation
+  if (!current || !sent || variation === undefined || !hasStepsLeft(current, nowMs)) return undefined
+  const skipsSteps = percentageOf(sent.weights, variation) > percentageOf(atTime(current, nowMs).weights, variation)
+  return skipsSteps ? rolloutIn(keepProgress(requested, before), environment) : undefined
 }
 
 /** Returns the edited rollout with the plan that still applies to it. */

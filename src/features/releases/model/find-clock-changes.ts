@@ -11,7 +11,7 @@ import type { FlagChange } from './guard-stop.ts'
 /** By the list of a namespace, which stays the same while its flags do. */
 const candidates = new WeakMap<readonly Flag[], readonly Flag[]>()
 
-/** Suspends and resumes releases for causes other than a write to their flag: scheduled switches and prerequisites. */
+/** Suspends and resumes releases for causes other than a write to their flag: scheduled switches and blockers. */
 export function* findClockChanges(
   ruleset: Pick<Ruleset, 'flag' | 'flags' | 'namespaces'>,
   nowMs: number,
@@ -28,9 +28,7 @@ export function* findClockChanges(
       if (next === rollout) continue
       const { namespace, key, version } = flag
       const patch = patchIn(environment, { fallthrough: { rollout: { schedule: [], ...next } } })
-      const reason = blocker
-        ? `The release waits for its prerequisite ${blocker}.`
-        : 'The release is being served again.'
+      const reason = blocker ? `The release waits for ${blocker}.` : 'The release is being served again.'
       yield { namespace, key, version, patch, reason }
     }
 }

@@ -104,7 +104,7 @@ export class WaitingReleases {
       ({ flag: key }) => wallMsOf(ruleset.lastWrites(flag.namespace, key, first.environment)?.switch ?? '') || 0,
     )
     const lacks = new Set([
-      ...(blocker ? [`its prerequisite ${nameText(blocker)}`] : []),
+      ...(blocker ? [blocker] : []),
       ...(users < minUsers ? [`users (${users.toLocaleString('en')} of ${minUsers.toLocaleString('en')})`] : []),
       ...serving.flatMap((place) => this.#objections(place, nowMs)),
       ...this.#missingEvents(serving, minEvents, nowMs),

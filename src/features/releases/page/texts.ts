@@ -48,7 +48,7 @@ export const progressTexts = {
   },
   summaries: {
     running: (share: string) => `${share} of users have the feature.`,
-    suspended: (share: string) => `The release continues at ${share} once the flag and its prerequisites are on.`,
+    suspended: (share: string) => `The release continues at ${share} once the flag is served again.`,
     paused: (share: string) => `${share} of users keep the feature until you resume.`,
     stopped: (share: string) => `The release stopped at ${share}. Fix the cause, then resume.`,
     finished: (share: string) => `The release reached ${share} of users.`,
