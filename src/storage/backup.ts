@@ -103,6 +103,19 @@ export function* restoredRecords({ backup, isClone, marker, replacements }: Rest
   yield marker
 }
 
+/** Nodes remember deletions, so a later backup of the same cluster has every key, except for expired log entries. */
+export function supersedes(later: Backup, earlier: Backup): boolean {
+  const readKeys = ({ path }: Backup) => {
+    using database = new DatabaseSync(path, { readOnly: true })
+    return new Set(
+      Iterator.from(readRegisters(database))
+        .map(({ key }) => key)
+        .filter((key) => !isLogKey(key)),
+    )
+  }
+  return readKeys(later).isSupersetOf(readKeys(earlier))
+}
+
 function readOrigin(database: DatabaseSync, node: NodeRow): BackupOrigin {
   // A node saves its time right before a backup.
   const unnamed = { cluster: null, createdWallMs: node.notes.wallMs }

@@ -142,6 +142,12 @@ test('a backup survives empty nodes, and later backups to a hard link', async ()
   linkSync(file, `${file}.today`)
   expect(await run(original, 'backup', `${file}.today`)).toMatchObject({ code: 0 })
   expect(readFileSync(file).equals(content)).toBe(true)
+
+  await run(original, 'delete', 'f0', '--yes')
+  expect((await run(original, 'backup', `${file}.today`)).err).not.toContain('kept as')
+  await run(empty, 'create', 'smoke')
+  const [, copy = ''] = /kept as (\S+?)\.?\n/.exec((await run(empty, 'backup', file)).err) ?? []
+  expect(readFileSync(copy).equals(content)).toBe(true)
 })
 
 test('a restored release continues at the step of the backup', async () => {

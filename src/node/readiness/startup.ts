@@ -8,7 +8,7 @@ const discoveryGraceMs = 1_000
 /** Time after which a node with data ignores that its peers do not synchronize. */
 const syncTimeoutMs = 10_000
 /** Time that a node without data waits for silent seeds. It is then ready, but `isUnconfirmed`. */
-const seedTimeoutMs = 60_000
+export const seedTimeoutMs = 60_000
 /** Time for which all peers of an empty node must be empty, because the one with flags may answer last. */
 const agreementMs = 100
 /** Delay before the log has the reason for waiting. */

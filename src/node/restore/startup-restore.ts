@@ -10,11 +10,11 @@ import type { Address, Collection } from '../../replica/ports.ts'
 import { collectionOf, decodePacket } from '../../replica/wire/wire.ts'
 import { verifyBackup } from '../../storage/backup.ts'
 import { DataDirectory, privateMode } from '../../storage/data-directory.ts'
+import { seedTimeoutMs } from '../readiness/startup.ts'
 import { hasData, isRestoredFrom, type Restorer, type RestorerDeps } from './restorer.ts'
 
 /** Twice what an ordinary start waits for peers, because overlooking one would merge a drill into production. */
 const discoveryMs = 2_000
-const silentSeedMs = 5_000
 const checkEveryMs = 100
 /** A peer does not answer while it is loading the same backup. */
 const questionsMax = 3
@@ -65,7 +65,7 @@ async function isAnyRestoredFrom(mesh: Mesh, peers: readonly Address[], backupId
 }
 
 /** Reads only the roots from the peers' packets, which every release sends. */
-async function findPeersWithData({ config, mesh, rules, now }: StartupRestoreDeps): Promise<Address[]> {
+async function findPeersWithData({ config, mesh, rules, now, logger }: StartupRestoreDeps): Promise<Address[]> {
   if (!config.multicast && config.seeds.length === 0 && mesh.membership.members().length <= 1) return []
   const roots = new Map<Address, string>()
   const stopListening = mesh.onPacket((from, bytes) => {
@@ -73,10 +73,15 @@ async function findPeersWithData({ config, mesh, rules, now }: StartupRestoreDep
     if (typeof packet === 'object') roots.set(from, packet.root)
   })
   const withData = () => [...roots].flatMap(([address, root]) => (root === emptyRoot ? [] : address))
+  const awaitsSeed = () => mesh.hasSilentSeed() && !config.newMesh
   const isSearching = (waitedMs: number) =>
-    waitedMs < (mesh.hasSilentSeed() ? silentSeedMs : discoveryMs) ||
-    rules.peers().some(({ address }) => !roots.has(address))
+    waitedMs < (awaitsSeed() ? seedTimeoutMs : discoveryMs) || rules.peers().some(({ address }) => !roots.has(address))
   for (let waitedMs = 0; withData().length === 0 && isSearching(waitedMs); waitedMs += checkEveryMs) {
+    if (waitedMs === discoveryMs && awaitsSeed())
+      logger.warn(
+        { reason: '--restore waits for a silent seed that may have data: start it, or pass --new-mesh' },
+        'not ready',
+      )
     rules.requestSync(now())
     await delay(checkEveryMs)
   }

@@ -1,12 +1,13 @@
-import { createReadStream } from 'node:fs'
+import { createReadStream, statSync } from 'node:fs'
 import { buffer } from 'node:stream/consumers'
 import { setTimeout as delay } from 'node:timers/promises'
 import { createGzip } from 'node:zlib'
 import type { Command } from 'commander'
+import { backupBytesMax } from '../../../base/limits.ts'
 import { yieldEvery } from '../../../base/pauses/yield-every.ts'
 import type { RestoreReport } from '../../../schemas/restore.ts'
 import { verifyBackup } from '../../../storage/backup.ts'
-import { RejectedError } from '../../command-error.ts'
+import { CommandError, RejectedError } from '../../command-error.ts'
 import type { ApiClient } from '../../connection/api-client.ts'
 import { type Start, talking } from '../../connection/session.ts'
 import { startProgress } from '../../output/progress.ts'
@@ -26,6 +27,10 @@ export function addRestoreBackupCommand(program: Command, start: Start): void {
     start(async ({ api, print, terminal }, file: string) => {
       // The node checks it too, but only after the upload.
       await yieldEvery(verifyBackup(file))
+      if (statSync(file).size > backupBytesMax)
+        throw new CommandError(
+          `${file} exceeds the upload limit of ${backupBytesMax / 2 ** 30} GiB. Use serve --restore.`,
+        )
       terminal.err(`${file} is intact. Uploading it to ${api.url} and waiting for the nodes.\n`)
       // A backup shrinks to a quarter, and proxies limit the size of bodies.
       const report = await upload(api, terminal, await buffer(createReadStream(file).compose(createGzip())))
@@ -55,7 +60,8 @@ async function upload(api: ApiClient, terminal: Terminal, body: Uint8Array): Pro
       // A restore is idempotent, so even an unconfirmed one is safe to retry.
       const isTemporary = error.code ? ['NOT_READY', 'WRITE_UNCONFIRMED'].includes(error.code) : error.status > 501
       if (!isTemporary) throw error
-      terminal.err(`Retrying: ${error.detail}\n`)
+      const hint = error.code ? '' : ' Empty nodes wait up to a minute for a missing seed.'
+      terminal.err(`Retrying: ${error.detail}${hint}\n`)
     }
   }
 }
