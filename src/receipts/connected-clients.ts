@@ -49,6 +49,8 @@ export class ConnectedClients {
   readonly #streamsOf = new Map<string, ProgramStreams>()
   /** The streams of clients that send an id of their own. Such a client reads only its newest stream. */
   readonly #streamsOfClient = new Map<string, Set<StreamClient>>()
+  /** The programs of those clients, even after their streams have ended. */
+  readonly #programOfClient = new BoundedCache<string, string>(2 * streamsMax)
   /** The programs without an open stream, whose last loads other nodes still remember. */
   readonly #ended = new BoundedCache<string, ProgramStreams>(streamsMax)
   /** Recently closed streams by program, each with the wall clock from which its client may have reconnected. */
@@ -84,6 +86,7 @@ export class ConnectedClients {
     this.#noteReturn(program)
     const client = clientId ? digestOf(`${poller} ${clientId}`) : ''
     this.#polling.delete(client)
+    if (client) this.#programOfClient.set(client, program)
     const own = client ? this.#streamsOfClient.getOrInsert(client, new Set()).add(stream) : undefined
     return () => {
       if (own?.delete(stream) && own.size === 0) this.#streamsOfClient.delete(client)
@@ -129,7 +132,8 @@ export class ConnectedClients {
       if (streams?.explainsPolls(nodeTime.wallMs(), nodeTime.wallMs())) return
       this.#noteReturn(program)
     }
-    this.#polling.add(id, program, poll)
+    // Asking about the client itself keeps another process's stream from hiding it.
+    this.#polling.add(id, poll.hasOwnId ? id : program, poll)
   }
 
   /** A client has sent a report. It counts for the streams of its program. */
@@ -193,7 +197,8 @@ export class ConnectedClients {
 
   /** See `inquiry`. */
   respond(question: Inquiry): readonly number[] {
-    const [kind, program] = question
+    const [kind, name] = question
+    const program = (kind === 'poll' && this.#programOfClient.get(name)) || name
     const streams = this.#streamsOf.get(program) ?? this.#ended.get(program)
     if (kind === 'streams')
       return [

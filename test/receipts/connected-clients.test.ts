@@ -2,6 +2,7 @@ import { afterEach, beforeEach, expect, test, vi } from 'vitest'
 import { pollerOf } from '../../src/receipts/client.ts'
 import { ClientPeers } from '../../src/receipts/client-peers.ts'
 import { ConnectedClients } from '../../src/receipts/connected-clients.ts'
+import type { Inquiry } from '../../src/receipts/inquiry.ts'
 import { StreamClient } from '../../src/receipts/stream-client.ts'
 
 beforeEach(() => void vi.useFakeTimers({ toFake: ['setTimeout', 'performance', 'Date'] }))
@@ -18,6 +19,7 @@ function connectClient() {
   const close = open()
   vi.advanceTimersByTime(60_000)
   return {
+    clients,
     open,
     close,
     load: () => clients.polled({ ...poll, isUnchanged: true, startedMs: performance.now() }),
@@ -98,4 +100,15 @@ test('a polling client counts next to the streams of its host, until it opens it
   expect(await countAfter(0)).toBe(3)
   open('a')
   expect(await countAfter(0)).toBe(3)
+})
+
+test('only its own stream at another node takes over a polling client', () => {
+  const [polled, other] = [connectClient(), connectClient()]
+  polled.pollAs('a')
+  const inquiries = [...polled.clients.groups()].flatMap(([, , , , traces = []]) => traces as readonly Inquiry[])
+  const askOther = () => inquiries.filter(([kind]) => kind === 'poll').flatMap((one) => other.clients.respond(one))
+  other.open('b')
+  expect(askOther()).toEqual([])
+  other.open('a')
+  expect(askOther()).toEqual([1])
 })
