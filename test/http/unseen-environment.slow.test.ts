@@ -71,6 +71,7 @@ function learned({ status, text, headers }: Pick<ReceivedResponse, 'status' | 't
       .replaceAll(/\b[0-9a-f]{8,}\b/g, 'ID')
       .replaceAll(/[\w-]{21,}/g, 'ID')
       .replaceAll(/\b\d{12,}\b/g, 'TIME')
+      .replaceAll(/,"servedForMs":\d+/g, '')
       .replaceAll(/"requestId":"[^"]*"/g, 'REQUEST')
       // Evaluations count since the time of the version.
       .replaceAll(/(\d+ evaluations by |The event .{5,9} arrives, but no application has evaluated)[^"]*/g, 'LACKS')

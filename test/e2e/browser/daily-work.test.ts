@@ -160,6 +160,7 @@ test('a new environment, a flag with three variations and its rules need no JSON
   await page.getByLabel('dark (%)').fill('30,0')
   await page.getByLabel('dark (%)').press('Tab')
   await page.getByText('the percentages add up to 130%. Remove 30%.').waitFor()
+  await page.getByLabel('blue (%)').fill('0')
   await page.getByLabel('light (%)').fill('70')
   await page.getByRole('button', { name: 'Add step' }).click()
   await page.getByRole('button', { name: 'Save to qa' }).click()
@@ -170,7 +171,19 @@ test('a new environment, a flag with three variations and its rules need no JSON
       qa: {
         rules: [{ if: { values: ['DE'] } }],
         prerequisites: [{ flag: 'address-autocomplete', variations: ['on'] }],
-        fallthrough: { rollout: { schedule: [{ weights: [{ weight: 7_000 }, { weight: 3_000 }, { weight: 0 }] }] } },
+        fallthrough: {
+          rollout: {
+            schedule: [
+              {
+                weights: [
+                  { variation: 'blue', weight: 0 },
+                  { variation: 'light', weight: 7_000 },
+                  { variation: 'dark', weight: 3_000 },
+                ],
+              },
+            ],
+          },
+        },
       },
     },
   })

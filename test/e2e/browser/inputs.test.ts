@@ -112,7 +112,7 @@ test('a column of 100,000 users can be pasted into a segment, and single users c
     clipboardData.setData('text/plain', ${JSON.stringify(users.join('\r\n'))})
     document.activeElement.dispatchEvent(new ClipboardEvent('paste', { clipboardData, bubbles: true, cancelable: true }))
   }`)
-  await dialog.getByText('100,000 users').waitFor()
+  await dialog.getByText('100,000 included users').waitFor()
   await dialog.getByLabel('Add users').fill('ann')
   await dialog.getByRole('button', { name: 'Save' }).click()
   await dialog.waitFor({ state: 'detached' })

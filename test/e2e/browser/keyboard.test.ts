@@ -92,9 +92,9 @@ test('a window at 200 % zoom has every screen, filter and setting', async () => 
   await page.getByRole('button', { name: 'Filter', exact: true }).click()
   await page.getByLabel('Owner').selectOption('billing')
   await page.getByRole('row', { name: /dark-mode/ }).waitFor({ state: 'detached' })
+  await page.getByRole('banner').getByLabel('Namespace').waitFor()
   await page.getByRole('button', { name: 'More', exact: true }).click()
   const dialog = page.getByRole('dialog', { name: 'More' })
-  await dialog.getByLabel('Namespace').waitFor()
   await dialog.getByRole('button', { name: 'Switch theme' }).waitFor()
   await dialog.getByText('No login required').waitFor()
   // The side bar of a wide window has the same links.

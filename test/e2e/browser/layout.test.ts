@@ -103,6 +103,14 @@ test('a segment explains its conditions above buttons with a border', async () =
 
 test('a stale flag has its own button, and the most space for what blocks it', async () => {
   const page = await mesh.open(0, '/ui/stale')
+  await page.getByRole('link', { name: 'holiday-banner' }).waitFor()
+  expect(await page.getByRole('button', { name: 'Delete holiday-banner' }).count()).toBe(0)
+  // Deletion is offered only after a week of observation.
+  await page.route(/reports\/stale/, async (route) => {
+    const report = await (await route.fetch()).text()
+    await route.fulfill({ json: JSON.parse(report.replaceAll('"removable":false', '"removable":true')) })
+  })
+  await page.reload()
   await page.getByRole('button', { name: 'Delete holiday-banner' }).click()
   const widths = await Promise.all((await page.locator('.stale th').all()).map(async (one) => (await boxOf(one)).width))
   expect((await boxOf(page.locator('th', { hasText: 'Blocked by' }))).width).toBe(Math.max(...widths))
