@@ -104,7 +104,7 @@ export function receiptRoute(
         key,
         namespace,
         version,
-        ...summaryOf(all, stopped),
+        ...summaryOf(all, stopped, view.authors),
         switch: switchOf(catalog, question, all, view.authors),
       }
     },
@@ -158,6 +158,7 @@ function switchOf(
 function summaryOf(
   all: readonly Asked[],
   stopped: NonNullable<Receipt['waitingFor']['formerClients']>,
+  showsKeyNames: boolean,
 ): Pick<Receipt, 'nodes' | 'clients' | 'waitingFor'> {
   const responses = all.flatMap(([, response]) => response ?? [])
   const sum = (count: (one: NodeReceipt) => number) => responses.reduce((total, one) => total + count(one), 0)
@@ -188,7 +189,9 @@ function summaryOf(
       ),
       clients: all
         .flatMap(([{ name }, response]) => response?.missing.map((client) => ({ ...client, node: name })) ?? [])
-        .slice(0, clientsNamedMax),
+        .slice(0, clientsNamedMax)
+        // A client that sends no name goes by that of its API key.
+        .map((client) => (showsKeyNames ? client : { ...client, name: undefined })),
       ...(formerClients.length > 0 && { formerClients }),
     },
   }
