@@ -8,6 +8,11 @@ export interface CorrectedInput {
 }
 
 export const correctedInputs: readonly CorrectedInput[] = [
+  {
+    input: 'stale --json',
+    field: /(finished|flags)\.\d+\.removable was true/,
+    reason: 'Flags were offered for deletion before their usage had been observed.',
+  },
   { input: 'FILES/header.csv', field: 'included', reason: 'The header of a table without rows was a user.' },
   {
     input: 'create c --tag a,b',
