@@ -167,3 +167,11 @@ test('a restored release continues at the step of the backup', async () => {
   const afterRestore = { at: expect.toSatisfy((at: string) => Date.parse(at) > Date.now() + dayMs) }
   await expect.poll(() => readRollout(later)).toMatchObject({ weights, schedule: [afterRestore, afterRestore] })
 })
+
+test('a restore waits for a silent seed, which may have data', async () => {
+  const [{ file }, [seed, other]] = await Promise.all([backUp(), startPair()])
+  const seeds = ['--seeds', (await meshOf(seed)).members.find(({ url }) => url === seed.url)?.address ?? '']
+  await seed.end('SIGTERM')
+  expect(await upload(other, readFileSync(file))).toBe(503)
+  expect(await upload(await start(uniqueCluster(), [...seeds, '--new-mesh']), readFileSync(file))).toBe(200)
+})

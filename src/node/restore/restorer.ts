@@ -14,6 +14,7 @@ import type { RegisterRecord } from '../../crdt/register.ts'
 import { makeStamp, noStamp } from '../../crdt/stamp.ts'
 import type { RestoreUpload } from '../../http/services.ts'
 import { memoryBytes, memoryToRestore } from '../../http/transport/memory.ts'
+import type { Mesh } from '../../mesh/mesh.ts'
 import type { Collection } from '../../replica/ports.ts'
 import { type Backup, type RestorePlan, restoredRecords, verifyBackup } from '../../storage/backup.ts'
 import { temporaryPathIn } from '../../storage/data-directory.ts'
@@ -26,7 +27,8 @@ const peersWaitMs = 30_000
 const checkEveryMs = 100
 
 export interface RestorerDeps {
-  readonly config: Pick<Config, 'cluster' | 'dataDir'>
+  readonly config: Pick<Config, 'cluster' | 'dataDir' | 'newMesh'>
+  readonly mesh: Pick<Mesh, 'hasSilentSeed'>
   readonly store: SqliteStore
   readonly rules: Collection
   readonly catalog: CatalogCore
@@ -97,10 +99,15 @@ export class Restorer {
   }
 
   async #restoreInTurn(plan: RestorePlan, fence: WriteFence | undefined): Promise<void> {
-    const { rules } = this.#deps
+    const { rules, mesh, config } = this.#deps
     // The turn keeps other nodes from restoring a different backup at the same time.
     using _lease = setInterval(() => fence?.extendTurn(), turnLeaseMs / 3)
     if (rules.root() !== emptyRoot && (await this.#countMissing(plan)) === 0) return
+    if (mesh.hasSilentSeed() && !config.newMesh) {
+      const message =
+        'A seed does not answer and may have data. Start it, or restart the nodes with --new-mesh if it is lost.'
+      throw new FlagsError('NOT_READY', message, { retryAfterSeconds: 1 })
+    }
     if (!fence?.isUnanimous || rules.peers().some(({ root }) => root !== emptyRoot && root !== rules.root())) {
       const message = 'Not all nodes have confirmed that they are empty. Nothing was changed. Try again.'
       throw new FlagsError('NOT_READY', message, { retryAfterSeconds: 1 })

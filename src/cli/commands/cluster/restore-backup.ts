@@ -60,7 +60,7 @@ async function upload(api: ApiClient, terminal: Terminal, body: Uint8Array): Pro
       // A restore is idempotent, so even an unconfirmed one is safe to retry.
       const isTemporary = error.code ? ['NOT_READY', 'WRITE_UNCONFIRMED'].includes(error.code) : error.status > 501
       if (!isTemporary) throw error
-      const hint = error.code ? '' : ' Empty nodes wait up to a minute for a missing seed.'
+      const hint = error.code ? '' : ' Check that all seeds are running.'
       terminal.err(`Retrying: ${error.detail}${hint}\n`)
     }
   }
