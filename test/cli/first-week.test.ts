@@ -129,7 +129,9 @@ test.each([
   const { version } = await json('get', 'f')
   await json('on', 'f')
   expect(await values()).toEqual([true, false])
+  if (words[0] === 'target') await json('off', 'f', '--hold')
   await run('undo', version)
+  await json('on', 'f')
   expect(await values()).toEqual([false, false])
 })
 

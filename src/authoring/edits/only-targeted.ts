@@ -1,7 +1,6 @@
 import { listFlagEnvironments, settingsIn } from '../../evaluation/model/effective-settings.ts'
 import type { FlagDefinition, Targeting } from '../../evaluation/model/model.ts'
 import { weightsOf } from '../../evaluation/model/served.ts'
-import { canBeOn } from '../../evaluation/model/stop.ts'
 import { sameJson } from '../../evaluation/model/values/same-json.ts'
 import { percentageOf } from '../releases/plan.ts'
 import { hasStepsLeft } from '../releases/states.ts'
@@ -25,14 +24,14 @@ export function servesOnly(variation: string, { rules = [], fallthrough }: Targe
 }
 
 /**
- * Returns what an undo of the change from `before` to `after` should restore. If the change limited a flag to some
- * users before it went on, everyone else stays off: the earlier default rule was never served.
+ * Returns what an undo of the change from `before` to `after` should restore once later writes rely on it. If it
+ * limited a flag to some users, everyone else stays off, unless the flag was on then and still is.
  */
 export function keepOthersOff(before: FlagDefinition, after: FlagDefinition, current: FlagDefinition): FlagDefinition {
   return listFlagEnvironments(current).reduce((restored, name) => {
     const [former, limited] = [settingsIn(restored, name).targeting, settingsIn(after, name)]
     const { fallthrough, rules, overrides } = limited.targeting
-    if (limited.enabled || !canBeOn(settingsIn(current, name))) return restored
+    if (limited.enabled && settingsIn(current, name).enabled) return restored
     if (sameJson([former.rules, former.overrides], [rules, overrides])) return restored
     const leftOthersOff =
       sameJson(fallthrough, serveOthersOff(after, name)) && !sameJson(fallthrough, former.fallthrough)

@@ -1,7 +1,6 @@
 import { Option } from 'commander'
 import { rolloutOf } from '../../../authoring/edits/keep-hashes.ts'
 import { serveOthersOff, servesOnly } from '../../../authoring/edits/only-targeted.ts'
-import { findRelease } from '../../../authoring/releases/plan.ts'
 import { hasStepsLeft } from '../../../authoring/releases/states.ts'
 import { defaultEnvironment, settingsIn } from '../../../evaluation/model/effective-settings.ts'
 import type { Flag, Targeting } from '../../../evaluation/model/model.ts'
@@ -33,8 +32,8 @@ export function patchOthers(
     )
   if (only) {
     const rollout = rolloutOf(targeting.fallthrough)
-    // The node warns about releases.
-    if (rollout && !findRelease(rollout) && hasStepsLeft(rollout, Date.now()))
+    // The node warns about guarded releases.
+    if (rollout && !rollout.guards?.length && hasStepsLeft(rollout, Date.now()))
       warn('--only cancels the scheduled steps of the rollout')
     return { fallthrough }
   }
