@@ -144,7 +144,7 @@ function serveSentences(
   return [
     ...(was === is ? [] : [`${label}: ${goesOn ? '' : `${was} → `}${is}`]),
     ...(canceled.length > 0
-      ? [next?.release?.suspendedAt ? 'Put the release on hold while the flag is off' : `Canceled ${steps(canceled)}`]
+      ? [next?.release?.suspendedAt ? 'Put the release on hold' : `Canceled ${steps(canceled)}`]
       : []),
     ...(scheduled.length > 0 ? [`Scheduled ${steps(scheduled)}`] : []),
     ...waitingSentences(former, next, options),

@@ -1,13 +1,15 @@
 import { compileWindow } from '../../evaluation/compile/time/time-window.ts'
 import { settingsIn } from '../../evaluation/model/effective-settings.ts'
-import type { FlagDefinition, Prerequisite, Rule } from '../../evaluation/model/model.ts'
-import { servedIn } from '../../evaluation/model/served.ts'
+import type { Condition, FlagDefinition, Prerequisite, Rule } from '../../evaluation/model/model.ts'
+import { bucketsCount } from '../../evaluation/model/names.ts'
+import { servedIn, weightsOf } from '../../evaluation/model/served.ts'
 import { nameText } from '../description/value-text.ts'
-import { weeklyHours } from '../edits/weekly-hours.ts'
+import { rolloutOf } from '../edits/keep-hashes.ts'
+import { isHoursRule } from '../edits/weekly-hours.ts'
 
 type FindFlag = (namespace: string, key: string) => FlagDefinition | undefined
 
-/** Names what keeps a flag from all users even while it is on: its weekly hours, or a prerequisite that nobody meets. */
+/** Names what keeps all users from a flag's rollout even while it is on: a rule for everyone, or an unmet prerequisite. */
 export function findBlocker(
   flag: FlagDefinition,
   environment: string,
@@ -19,10 +21,8 @@ export function findBlocker(
   function search(dependent: FlagDefinition): string | undefined {
     if (!known.has(dependent.key)) {
       known.set(dependent.key, undefined)
-      const { prerequisites, rules = [] } = settingsIn(dependent, environment).targeting
-      const unmet = prerequisites?.find(isUnmet)
+      const unmet = settingsIn(dependent, environment).targeting.prerequisites?.find(isUnmet)
       if (unmet) known.set(dependent.key, `its prerequisite ${nameText(unmet.flag)}`)
-      else if (isOutsideHours(rules, nowMs)) known.set(dependent.key, 'its weekly hours')
     }
     return known.get(dependent.key)
   }
@@ -32,18 +32,42 @@ export function findBlocker(
     const { offVariation = '', overrides = {}, rules = [] } = settingsIn(required, environment).targeting
     const served = servedIn(required, environment, nowMs)
     if (!served.enabled || search(required)) return (enabled && !served.enabled) || !variations.includes(offVariation)
-    const isUniform = rules.length + Object.keys(overrides).length === 0 && served.weights.length > 0
-    return isUniform && served.weights.every(({ variation, weight }) => weight === 0 || !variations.includes(variation))
+    const catchAll = findCatchAll(rules, nowMs)
+    // Named users would not let a release make progress, but an earlier rule can admit many.
+    if (catchAll ? catchAll !== rules[0] : rules.length + Object.keys(overrides).length > 0) return false
+    const weights = catchAll ? weightsOf(catchAll.serve, nowMs) : served.weights
+    return (
+      weights.length > 0 && weights.every(({ variation, weight }) => weight === 0 || !variations.includes(variation))
+    )
   }
-  return search(flag)
+  const rule = findCatchAll(settingsIn(flag, environment).targeting.rules ?? [], nowMs)
+  return search(flag) ?? (rule && (isHoursRule(rule) ? 'its weekly hours' : 'the end of a rule that matches everyone'))
 }
 
-function isOutsideHours(rules: readonly Rule[], nowMs: number): boolean {
-  const hours = weeklyHours(rules)
+function findCatchAll(rules: readonly Rule[], nowMs: number): Rule | undefined {
+  const coversAll = ({ serve }: Rule) => (rolloutOf(serve)?.coverage ?? bucketsCount) === bucketsCount
+  return rules.find((rule) => coversAll(rule) && evaluateForEveryone(rule.if, nowMs))
+}
+
+/** Returns undefined if the result depends on the user. */
+function evaluateForEveryone(condition: Condition, nowMs: number): boolean | undefined {
+  const combine = (parts: readonly Condition[], decisive: boolean) => {
+    const results = parts.map((part) => evaluateForEveryone(part, nowMs))
+    if (results.includes(decisive)) return decisive
+    return results.includes(undefined) ? undefined : !decisive
+  }
+  if ('all' in condition) return combine(condition.all, false)
+  if ('any' in condition) return combine(condition.any, true)
+  if ('not' in condition) {
+    const result = evaluateForEveryone(condition.not, nowMs)
+    return result === undefined ? undefined : !result
+  }
+  if ('attribute' in condition)
+    return (condition.attribute === 'targetingKey' && condition.op === 'exists') || undefined
   try {
-    return hours !== undefined && !compileWindow(hours)(nowMs)
+    return 'during' in condition ? compileWindow(condition.during)(nowMs) : undefined
   } catch {
     // Validation reports an invalid window.
-    return false
+    return undefined
   }
 }

@@ -16,8 +16,12 @@ export function findRelease(rollout: Rollout | undefined): Release | undefined {
 function inferRelease({ guards: [guard] = [], weights, schedule = [] }: Rollout): Release | undefined {
   const variation = guard && weights.find((one) => one.variation !== guard.against)?.variation
   if (variation === undefined || schedule.length === 0) return undefined
-  const percentages = [{ weights }, ...schedule].map((step) => percentageOf(step.weights, variation))
+  const percentages = listPercentages({ weights, schedule }, variation)
   return areGrowing(percentages) ? { variation, percentages, dates: schedule.map(({ at }) => at) } : undefined
+}
+
+export function listPercentages({ weights, schedule = [] }: Rollout, variation: string): readonly number[] {
+  return [{ weights }, ...schedule].map((step) => percentageOf(step.weights, variation))
 }
 
 export function withoutClock({ delayMs: _d, suspendedAt: _s, asOf: _a, ...plan }: Release): Release {

@@ -36,7 +36,9 @@ export function keepProgress(
     if (isSameRollout(sent, current) && !current.release?.suspendedAt && !sent.release?.suspendedAt) return current
     if (current.release && sameJson(sent, atTime(current, nowMs))) return current
     if (restarts && !hasStepsLeft(current, 0)) return sent
-    const [plan, release] = [findRelease(sent), findRelease(current)]
+    const release = findRelease(current)
+    // A file from 0.5.0 has only the schedule, which `followsPlan` compares with the stored plan.
+    const plan = findRelease(sent) ?? (release && withoutClock(release))
     if (!plan || !release || !followsPlan(sent, plan)) return sent
     if (!isSamePlan(plan, release) && !isEarlierAttempt(plan, release)) return sent
     const findSettings = (rollout: Rollout, own: Release) => [

@@ -20,14 +20,14 @@ import {
  * |---|---|---|---|
  * | any | `release`, `release --resume` | running | `planRelease` |
  * | running | a step is due, or `release --next` | running, finished | the schedule, or `nextStepPatch` |
- * | running | the flag or a prerequisite goes off | suspended | `suspend` |
+ * | running | nobody is served the rollout, or its guard is blind | suspended | `suspend` |
  * | any | the flag goes on, or a write brings the steps back | running | `resume` |
  * | running, suspended | a person, a guard or an alert fixes the percentage | paused | `pausePatch` |
  * | running, suspended | a guard, an alert or `off --hold` turns the flag off | stopped | `withoutPendingSteps` |
  */
 export type ReleaseState =
   | 'running' // The next step follows by the clock, or once it has its evidence.
-  | 'suspended' // Nobody is served the release, and its clock stands still.
+  | 'suspended' // Its clock stands still until the cause is gone.
   | 'paused' // The steps are canceled. Users keep their variation.
   | 'stopped' // The steps are canceled, and the flag is off.
   | 'finished'

@@ -24,8 +24,9 @@ export function traceLineage(
     kind === 'targeting' && authorship.parts?.[part] && ruleset.lastWrites(after.namespace, after.key, environment)
   if (!last) return undefined
   const { targeting, follows = targeting, began = targeting } = last
+  const state = releaseState(before, environment, nowMs)
   const continues =
-    releaseState(before, environment, nowMs) === 'running' &&
+    (state === 'running' || state === 'suspended') &&
     releaseState(after, environment, nowMs) !== 'paused' &&
     isSamePlan(findRelease(rolloutIn(before, environment)), findRelease(rolloutIn(after, environment)))
   return { follows: authorship.isAutomatic ? follows : undefined, began: continues ? began : undefined }

@@ -1,24 +1,31 @@
-import type { Rollout, Weight } from './model.ts'
+import type { Release, Rollout, Weight } from './model.ts'
 import { bucketsCount } from './names.ts'
 import { toBasisPoints } from './values/percentage.ts'
 
 /** A step of a rollout that has not begun. */
 export interface PendingStep {
-  /** Missing if the step waits for evidence. */
+  /** Missing if the step waits for evidence, or its release is suspended. */
   readonly at?: string
   readonly weights: readonly Weight[]
 }
 
-/** Returns the scheduled or waiting steps that a rollout has left, in their order. */
+/** Returns the scheduled, waiting and suspended steps that a rollout has left, in their order. */
 export function pendingSteps(rollout: Partial<Rollout> | undefined, nowMs: number): readonly PendingStep[] {
-  const { weights = [], schedule = [], waitingSteps } = rollout ?? {}
-  if (!waitingSteps) return schedule.filter(({ at }) => Date.parse(at) > nowMs)
-  const present = weights.find(({ variation }) => variation === waitingSteps.variation)?.weight ?? bucketsCount
-  const later = waitingSteps.percentages.map(toBasisPoints).filter((share) => share > present)
+  const { weights = [], schedule = [], waitingSteps, release } = rollout ?? {}
+  if (waitingSteps) return listStepsAbove(weights, waitingSteps)
+  const scheduled = schedule.filter(({ at }) => Date.parse(at) > nowMs)
+  if (!release?.suspendedAt || Date.parse(release.suspendedAt) > nowMs) return scheduled
+  const current = schedule.findLast(({ at }) => Date.parse(at) <= nowMs)?.weights ?? weights
+  return [...listStepsAbove(current, release), ...scheduled]
+}
+
+function listStepsAbove(weights: readonly Weight[], plan: Release): readonly PendingStep[] {
+  const present = weights.find(({ variation }) => variation === plan.variation)?.weight ?? bucketsCount
+  const later = plan.percentages.map(toBasisPoints).filter((share) => share > present)
   return later.map((share) => ({
     weights: weights.map(({ variation }) => ({
       variation,
-      weight: variation === waitingSteps.variation ? share : bucketsCount - share,
+      weight: variation === plan.variation ? share : bucketsCount - share,
     })),
   }))
 }
@@ -35,5 +42,9 @@ export function pausePatch(rollout: Rollout, weights: readonly Weight[]): object
 export function nextStepPatch(rollout: Rollout, nowMs: number): object {
   const [{ weights } = rollout, ...later] = pendingSteps(rollout, nowMs)
   if (later.length === 0) return pausePatch(rollout, weights)
-  return { fallthrough: { rollout: { ...rollout, weights, ...(rollout.schedule && { schedule: later }) } } }
+  return {
+    fallthrough: {
+      rollout: { ...rollout, weights, ...(rollout.schedule && { schedule: later.filter(({ at }) => at) }) },
+    },
+  }
 }

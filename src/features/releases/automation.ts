@@ -67,7 +67,7 @@ export function automateRollouts(deps: AutomationDeps) {
     }
     await Promise.all(stops)
     for (const step of releases.judge(now().wallMs, rank())) void writeChange(step, releaseActor, 'step', deps)
-    for (const change of findClockChanges(deps.catalog.ruleset, now().wallMs))
+    for (const change of findClockChanges(deps.catalog.ruleset, releases.list(now().wallMs), now().wallMs))
       void writeChange(change, releaseActor, 'automation', deps)
   }
 

@@ -29,7 +29,7 @@ const evidence = () =>
         lacks: z.array(z.string()).describe('What else the next step waits for'),
       })
       .optional()
-      .describe('Only while the rollout is on and has waiting steps'),
+      .describe('Only while the rollout is on and its next step waits for evidence'),
   })
 export const guardsResponse = () =>
   evidence().extend({

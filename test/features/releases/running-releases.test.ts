@@ -178,6 +178,7 @@ test('an unguarded release also begins at its approval', heavy, async () => {
 
 test.each([
   [release.replace(' 100', ''), 'rollout pay 80 --at +1h'],
+  ['on pay', 'rollout pay 25', 'rollout pay 80 --at +1h'],
   ['on pay', 'rollout pay 25', 'guards add pay --event error', 'rollout pay 80 --at +1h'],
   ['on pay', 'rollout pay 25', 'rollout pay 80 --at +1h', 'guards add pay --event error'],
 ])('a date from --at stays fixed while the flag is off: %#', heavy, async (...lines) => {
@@ -366,10 +367,76 @@ test.each(['', ' --min-users 1'])(
   },
 )
 
+test('a percentage that is set while the flag is off ends the steps', heavy, async () => {
+  const { run, after } = await company()
+  await run(release)
+  for (const line of ['off pay', 'rollout pay 1', 'on pay']) await run(`${line} -e production`)
+  expect([await after(0), await after(60)]).toEqual(['On for 1%', 'On for 1%'])
+})
+
 test('a release stands still outside its weekly hours', heavy, async () => {
   vi.setSystemTime(new Date(Date.now() + 86_400_000).setUTCHours(16, 55))
   const { run, after } = await company()
   for (const line of [release, 'hours pay 09:00-17:00 -e production']) await run(line)
   for (const minutes of [6, 16 * 60, 3]) expect(await after(minutes)).toContain('25%')
   expect(await after(2)).toContain('50%')
+})
+
+test.each(['off', 'pause'])('a blind guard with --then %s also holds clock-driven steps', heavy, async (action) => {
+  const { run, visit, after } = await company()
+  await run(`${release.replace('50', '50 60 70')} --then ${action}`)
+  await visit(1, { event: 'error', idSuffix: '@example.com' })
+  expect([await after(9), await after(2)], 'one stray event').toEqual(['On for 25%', 'On for 50%'])
+  await visit(2, { event: 'error', idSuffix: '@example.com' })
+  for (const minutes of [1, 5, 600, 600]) expect(await after(minutes)).toBe('On for 50%')
+  expect((await run('rollouts')).out).toContain("60% waits for error events from the flag's users")
+  await run('release pay --next -e production')
+  for (const minutes of [0, 9, 600]) expect(await after(minutes)).toBe('On for 60%')
+  await visit(1, { event: 'error' })
+  expect([await after(1), await after(6)]).toEqual(['On for 60%', 'On for 70%'])
+})
+
+test('a release that waits for its blind guard can be paused in a frozen environment', heavy, async () => {
+  const { run, visit, after } = await company()
+  for (const line of [release, 'protect production', 'freeze production --until +1d']) await run(line)
+  await visit(3, { event: 'error', idSuffix: '@example.com' })
+  expect([await after(9), await after(60)]).toEqual(['On for 25%', 'On for 25%'])
+  expect((await run('rollout pay 25 -e production')).code).toBe(0)
+  await visit(1, { event: 'error' })
+  expect([await after(1), await after(60)]).toEqual(['On for 25%', 'On for 25%'])
+  expect((await run('rollouts')).out).toContain('paused')
+})
+
+test.each(['{"all":[]}', '{"attribute":"targetingKey","op":"exists"}'])(
+  'a release stands still while the rule %s hides it from everyone',
+  heavy,
+  async (condition) => {
+    const { run, after } = await company()
+    for (const line of [release, `rule add pay --if ${condition} --serve off -e production`]) await run(line)
+    for (const minutes of [0, 600]) await after(minutes)
+    await run('set pay rules=[] -e production')
+    expect([await after(0), await after(9), await after(2)]).toEqual(['On for 25%', 'On for 25%', 'On for 50%'])
+  },
+)
+
+test.each([[[50]], [[50, 100]]])('an unguarded 0.5.0 release to %j stands still while off', heavy, async (steps) => {
+  const { run, get, post, after } = await company()
+  const weights = (on: number) => [
+    { variation: 'on', weight: on * 100 },
+    { variation: 'off', weight: 10_000 - on * 100 },
+  ]
+  const schedule = steps.map((on, index) => ({
+    at: new Date(Math.ceil(Date.now() / 1_000) * 1_000 + (index + 1) * 600_000).toISOString(),
+    weights: weights(on),
+  }))
+  await run(
+    `set pay enabled=true fallthrough=${JSON.stringify({ rollout: { weights: weights(25), schedule } })} -e production`,
+  )
+  const file = await get('/export')
+  await run('off pay -e production')
+  await after(600)
+  await run('on pay -e production')
+  expect(await after(5)).toBe('On for 25%')
+  await post('/import', file)
+  expect([await after(4), await after(2)]).toEqual(['On for 25%', 'On for 50%'])
 })

@@ -3,7 +3,7 @@ import { withSettingsIn } from '../../../authoring/edits/with-settings.ts'
 import { findBlocker } from '../../../authoring/releases/find-blocker.ts'
 import { findRelease, isSamePlan, percentageOf } from '../../../authoring/releases/plan.ts'
 import { keepProgress, mapRollouts } from '../../../authoring/releases/progress.ts'
-import { atTime, hasStepsLeft, resume, suspend } from '../../../authoring/releases/states.ts'
+import { atTime, hasStepsLeft, isSuspended, resume, suspend } from '../../../authoring/releases/states.ts'
 import { isOnAt } from '../../../evaluation/compile/time/schedule.ts'
 import type { EffectiveSettings } from '../../../evaluation/model/effective-settings.ts'
 import { listFlagEnvironments, settingsIn } from '../../../evaluation/model/effective-settings.ts'
@@ -18,20 +18,22 @@ import { isInitialized } from '../declared-environments.ts'
 import type { Finding, PendingWrite } from '../pending-write.ts'
 import { findIntent } from '../stops/intent.ts'
 import { findServedUntil } from './find-served-until.ts'
+import { recoverPlan } from './recover-plan.ts'
 
 /** Lets a release's clock run only while the release is being served, and keeps its plan when its steps end. */
 export function* checkReleases(write: PendingWrite): Iterable<Finding | undefined> {
   for (const change of write.changes) {
     if (change.kind !== 'flag' || !change.after) continue
-    if (!hasRelease(change.before as FlagDefinition | null) && !hasRelease(change.after as FlagDefinition)) continue
+    if (!mayHaveRelease(change.before as FlagDefinition | null) && !mayHaveRelease(change.after as FlagDefinition))
+      continue
     yield { change, faults: [], adjust: (after) => settleReleases(write, change, after as FlagDefinition) }
   }
 }
 
-function hasRelease(flag: FlagDefinition | null): boolean {
+function mayHaveRelease(flag: FlagDefinition | null): boolean {
   if (!flag) return false
-  return [flag, ...Object.values(flag.environments ?? {})].some(({ fallthrough }) =>
-    findRelease(rolloutOf(fallthrough)),
+  return [flag, ...Object.values(flag.environments ?? {})].some(
+    ({ fallthrough }) => findRelease(rolloutOf(fallthrough)) ?? rolloutOf(fallthrough)?.schedule,
   )
 }
 
@@ -96,23 +98,27 @@ function setClock(
 ): Rollout | undefined {
   const { nowMs } = write
   const requested = rolloutIn(after, environment)
-  const rollout = requested && withoutAsOf(requested)
+  if (!requested) return undefined
+  const unchanged = withoutAsOf(requested)
+  const rollout = recoverPlan(write.log, after, environment) ?? unchanged
   const release = findRelease(rollout)
-  if (!rollout || !release?.dates) return rollout
+  if (!release?.dates) return rollout
   const [former, settings] = [before && settingsIn(before, environment), settingsIn(after, environment)]
-  const isOn = isOnAt(settings, nowMs) && !findBlocker(after, environment, nowMs, write.stored.flag)
+  // Only the node's automation knows whether a guard is blind.
+  const isHeld = write.options.kind === 'automation' && isSuspended(release, nowMs)
+  const isOn = isOnAt(settings, nowMs) && !isHeld && !findBlocker(after, environment, nowMs, write.stored.flag)
   if (!isOn && !(former && isOnAt(former, nowMs)) && !canBeOn(settings)) {
     const isIndependent = isInitialized(write.environments) || settings.targeting.fallthrough !== after.fallthrough
-    return isIndependent ? rollout : undefined
+    return isIndependent ? unchanged : undefined
   }
   const asOf = requested.release?.asOf
   const pickClock = (own: EffectiveSettings) => [own.enabled, own.switchSchedule, own.targeting.fallthrough]
-  if (former && sameJson(pickClock(former), pickClock(settings))) return rollout
+  if (former && sameJson(pickClock(former), pickClock(settings))) return unchanged
 
-  const servedUntilMs = asOf ? Date.parse(asOf) : findServedUntil(write, before, after, environment)
+  const servedUntilMs = asOf ? Date.parse(asOf) : findServedUntil(write, before, after, environment, rollout)
   const running = resume(rollout, release, servedUntilMs, nowMs)
   const nextOff = settings.switchSchedule.find(({ at, enabled }) => !enabled && Date.parse(at) > nowMs)
-  if (isOn && !nextOff) return running
+  if (isOn && !nextOff) return running === rollout ? unchanged : running
   // A handwritten schedule can be meant to begin when the flag goes on.
   if (!isOn && !rollout.release && !(former && isOnAt(former, nowMs))) return running
   const suspended = suspend(running, running.release ?? release, isOn && nextOff ? Date.parse(nextOff.at) : nowMs)

@@ -9,7 +9,7 @@ import type { PendingWrite } from '../pending-write.ts'
 import { findIntent } from '../stops/intent.ts'
 
 /** Beyond this many changes of a flag, a release that comes back starts over at the weights that it was stored with. */
-const searchedEntriesMax = 100
+export const searchedEntriesMax = 100
 
 /** Returns until when users were served the clock-driven release that `after` has in an environment. */
 export function findServedUntil(
@@ -17,8 +17,8 @@ export function findServedUntil(
   before: FlagDefinition | undefined,
   after: FlagDefinition,
   environment: string,
+  rollout: Rollout,
 ): number {
-  const rollout = rolloutIn(after, environment) as Rollout
   const release = findRelease(rollout) as Release
   const steps = splitSchedule(rollout, release).own.filter((step) =>
     rollout.schedule?.some((one) => isSameStep(one, step)),

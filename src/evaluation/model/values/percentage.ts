@@ -107,5 +107,6 @@ export function mainVariation({ variations }: Pick<FlagDefinition, 'variations'>
 /** Converts a serve to a merge patch of `fallthrough` that ends all steps and a bandit. */
 export function fallthroughPatch(serve: Serve): object {
   const rollout = 'rollout' in serve ? serve.rollout : undefined
-  return { variation: null, rollout: { ...rollout, schedule: null, curve: null, bandit: null, waitingSteps: null } }
+  const ended = { schedule: null, curve: null, bandit: null, waitingSteps: null, release: null }
+  return { variation: null, rollout: { ...rollout, ...ended } }
 }

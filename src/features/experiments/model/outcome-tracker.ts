@@ -45,6 +45,8 @@ export class OutcomeTracker implements OutcomeObserver {
   /** By the flags of a namespace, and then by environment. A change of a segment shows only in the version. */
   readonly #watchers = new WeakMap<readonly Flag[], Map<string, { version: string; watchers: Watchers }>>()
   readonly #strata = new WeakMap<Weights, Stratum>()
+  /** Gives each unmatched event an identity, since it may have no user. */
+  #unmatchedCount = 0
 
   constructor(
     ruleset: Ruleset,
@@ -90,7 +92,7 @@ export class OutcomeTracker implements OutcomeObserver {
       const guards = this.#comparisonsOf(flag).find(({ kind }) => kind === 'guards')
       const isUnmatched = (one: ServedSubject) => one.comparison === guards && this.#samples.of(guards)?.isUnserved(one)
       if (guards && trust.decides !== false && (result.subjectMissing || served.some(isUnmatched)))
-        this.#leftOut.note(guards.id, `unmatched ${event}`, '', nowMs)
+        this.#leftOut.note(guards.id, `unmatched ${event}`, String(this.#unmatchedCount++), nowMs)
       isSplit ||= served.length > 0
     }
     return isSplit ? 'taken' : 'notSplit'
@@ -138,8 +140,8 @@ export class OutcomeTracker implements OutcomeObserver {
     return comparison && nowMs < judgedUntilMs(comparison) ? this.#samples.of(comparison) : undefined
   }
 
-  /** Returns the guarded events that have arrived during a release, but for none of the flag's users. */
-  unmatchedEvents(flag: Flag, environment: string, nowMs: number): readonly string[] {
+  /** Returns the guarded events that have arrived `countMin` times during a release, but for none of the flag's users. */
+  unmatchedEvents(flag: Flag, environment: string, nowMs: number, countMin: number): readonly string[] {
     const comparison = guardedIn(flag, environment, this.#deps)
     const sample = comparison && this.#samples.of(comparison)
     if (!sample) return []
@@ -147,7 +149,7 @@ export class OutcomeTracker implements OutcomeObserver {
       .map(({ name }) => name)
       .filter(
         (name, place) =>
-          this.#leftOut.of(comparison.id, `unmatched ${name}`, nowMs) > 0 && !sample.hasMatchedEvent(place),
+          this.#leftOut.of(comparison.id, `unmatched ${name}`, nowMs) >= countMin && !sample.hasMatchedEvent(place),
       )
   }
 

@@ -1,5 +1,6 @@
 import type { Command } from 'commander'
 import { describeNextStep, describeSettings, describeShares } from '../../../authoring/description/settings-text.ts'
+import { releaseState } from '../../../authoring/releases/states.ts'
 import { environmentNames, warnOfUnknownEnvironment } from '../../../cli/connection/read-environments.ts'
 import { readAvailable } from '../../../cli/connection/read-optional.ts'
 import { readPages } from '../../../cli/connection/read-pages.ts'
@@ -93,7 +94,9 @@ function describeRollouts(listed: readonly ListedRollout[], flags: ReadonlyMap<s
 function nextText(flag: Flag, { environment, next, stop, waiting }: ListedRollout): string {
   if (stop) return 'stopped'
   if (next && waiting) return `${describeShares(flag, next.weights)} ${waitingText(waiting, Date.now(), utcTime)}`
-  return describeNextStep(flag, environment, Date.now(), utcTime) ?? 'none'
+  const state = releaseState(flag, environment, Date.now())
+  if (state === 'suspended') return 'on hold until the rollout is served again'
+  return describeNextStep(flag, environment, Date.now(), utcTime) ?? (state === 'paused' ? 'none (paused)' : 'none')
 }
 
 function guardsText({ guards = [], stop }: ListedRollout): string {

@@ -1,9 +1,16 @@
 import { nameText } from '../../../authoring/description/value-text.ts'
 import { counted } from '../../../authoring/description/words.ts'
 import { findBlocker } from '../../../authoring/releases/find-blocker.ts'
+import { findRelease, splitSchedule } from '../../../authoring/releases/plan.ts'
+import { atTime } from '../../../authoring/releases/states.ts'
 import { wallMsOf } from '../../../base/register.ts'
 import { staggerMs } from '../../../base/stagger-ms.ts'
-import { patchIn, settingsIn } from '../../../evaluation/model/effective-settings.ts'
+import {
+  defaultEnvironment,
+  listFlagEnvironments,
+  patchIn,
+  settingsIn,
+} from '../../../evaluation/model/effective-settings.ts'
 import type { Flag, Rollout } from '../../../evaluation/model/model.ts'
 import { nextStepPatch } from '../../../evaluation/model/pending-steps.ts'
 import { rolloutIn, servedIn } from '../../../evaluation/model/served.ts'
@@ -19,6 +26,8 @@ const eventDelayMs = 15_000
 const staggerStepMs = 4_000
 /** Clocks that differ by more would shorten a step. */
 const clockOffsetMsMax = 2_000
+/** A stray event from another service must not halt a release that only asked for the clock. */
+const unmatchedEventsMin = 3
 
 /** A release whose next step waits for evidence. */
 export interface WaitingRelease {
@@ -39,7 +48,7 @@ export interface WaitingReleasesDeps {
   readonly tracker: Pick<OutcomeTracker, 'guards' | 'received' | 'step' | 'unmatchedEvents'>
   readonly isFrozen: (namespace: string, environment: string) => boolean
   readonly ruleset: Pick<Ruleset, 'flag' | 'lastWrites' | 'stops'>
-  readonly inForce: () => Pick<InForce, 'waiting'>
+  readonly inForce: () => Pick<InForce, 'waiting' | 'guarded'>
   /** The number of dead nodes. Their guards and their users can have stopped the release. */
   readonly outOfReach: () => number
   readonly rules: { peers(): readonly { readonly clockOffsetMs: number | null }[] }
@@ -58,12 +67,16 @@ export class WaitingReleases {
   /** Returns the releases that are on in some environment. */
   list(nowMs: number): readonly WaitingRelease[] {
     const steps = Map.groupBy(this.#deps.inForce().waiting, ({ id }) => id)
-    return [...steps.values()].flatMap((places) => this.#stateOf(places, nowMs) ?? [])
+    return [
+      ...[...steps.values()].flatMap((places) => this.#stateOf(places, nowMs) ?? []),
+      ...this.#deps.inForce().guarded.flatMap((place) => this.#findBlindClock(place, nowMs) ?? []),
+    ]
   }
 
   /** Returns the release that an environment serves. */
   find(flag: Flag, environment: string, nowMs: number): WaitingRelease | undefined {
     const { id } = this.#deps.tracker.step(flag, environment, nowMs) ?? {}
+    if (!id) return this.#findBlindClock({ flag, environment, id: '' }, nowMs)
     return this.#stateOf(
       this.#deps.inForce().waiting.filter((place) => place.id === id),
       nowMs,
@@ -117,6 +130,18 @@ export class WaitingReleases {
     return { id, flag, environment: owner, dueMs: Math.max(startMs, ...switchedMs) + everyMs, users, lacks: [...lacks] }
   }
 
+  /** Returns a clock-driven release if its guard is blind. `findClockChanges` then suspends it. */
+  #findBlindClock(place: Compared, nowMs: number): WaitingRelease | undefined {
+    const { flag, environment, id } = place
+    const rollout = rolloutIn(flag, environment)
+    const release = findRelease(rollout)
+    const [next] = rollout && release?.dates ? splitSchedule(atTime(rollout, nowMs), release).own : []
+    if (!next || !servedIn(flag, environment, nowMs).enabled) return undefined
+    const lacks = this.#describeBlindness(place, nowMs, unmatchedEventsMin)
+    const owner = listFlagEnvironments(flag).includes(environment) ? environment : defaultEnvironment
+    return lacks.length > 0 ? { id, flag, environment: owner, dueMs: Date.parse(next.at), users: 0, lacks } : undefined
+  }
+
   /** The environments that share a release also share its events. */
   #missingEvents(places: readonly Compared[], minEvents: number, nowMs: number): readonly string[] {
     if (minEvents === 0) return []
@@ -132,9 +157,17 @@ export class WaitingReleases {
   }
 
   /** Names the guards that have found harm, also among too few users for a stop, and those that cannot see any. */
-  #objections({ flag, environment }: Compared, nowMs: number): readonly string[] {
+  #objections(place: Compared, nowMs: number): readonly string[] {
+    const reports = this.#deps.tracker.guards(place.flag, place.environment, nowMs)
+    const harmed = reports.filter(({ evidence, needed }) => evidence >= needed)
+    return [
+      ...this.#describeBlindness(place, nowMs, 1),
+      ...harmed.map(({ event }) => `the guard for ${nameText(event)}, which suspects harm`),
+    ]
+  }
+
+  #describeBlindness({ flag, environment }: Compared, nowMs: number, unmatchedMin: number): readonly string[] {
     const { tracker } = this.#deps
-    const harmed = tracker.guards(flag, environment, nowMs).filter(({ evidence, needed }) => evidence >= needed)
     const received = tracker.received(flag, environment, nowMs).find(({ kind }) => kind === 'guards')
     if (received && received.subjects === undefined) return ['its guards, which exceed the limit of comparisons']
     const misspelled = received?.events.filter(({ arrives, similar }) => !arrives && similar !== undefined) ?? []
@@ -142,9 +175,8 @@ export class WaitingReleases {
     return [
       ...(isIncomplete ? ['events with the attributes that the rollout needs'] : []),
       ...tracker
-        .unmatchedEvents(flag, environment, nowMs)
+        .unmatchedEvents(flag, environment, nowMs, unmatchedMin)
         .map((name) => `${nameText(name)} events from the flag's users (those so far have other user IDs)`),
-      ...harmed.map(({ event }) => `the guard for ${nameText(event)}, which suspects harm`),
       ...misspelled.map(({ name, similar = '' }) => `the event ${nameText(name)} (only ${nameText(similar)} arrives)`),
     ]
   }

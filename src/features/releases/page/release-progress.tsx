@@ -72,8 +72,8 @@ function Progress({ flag, rollout, release }: FlagProps & ReleaseProps) {
       </div>
       <Timeline rollout={rollout} release={release} tone={tones[shown]} />
       <p>
-        {t.summaries[state](shareOf(weightsOf({ rollout }, now.value)))}{' '}
-        {running?.next?.at && t.scheduled(shareOf(running.next.weights), weekdayTime(running.next.at))}
+        {t.summaries[waiting ? 'running' : state](shareOf(weightsOf({ rollout }, now.value)))}{' '}
+        {running?.next?.at && !waiting && t.scheduled(shareOf(running.next.weights), weekdayTime(running.next.at))}
         {running?.next &&
           waiting &&
           texts.rollouts.waiting(shareOf(running.next.weights), waitingText(waiting, now.value, weekdayTime))}
