@@ -120,7 +120,7 @@ test('the bandits of two environments both learn, even after an unrelated change
   await automateRollouts({
     catalog,
     outcomes: { tracker: { bandit: () => arms }, publish() {}, inForce },
-    releases: { judge: () => [] },
+    releases: { judge: () => [], list: () => [] },
     rank: () => 0,
     outOfReach: () => 0,
     now: () => ({ wallMs: Date.now() }),
