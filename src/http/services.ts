@@ -82,6 +82,7 @@ export interface HttpFeature {
 export type RestoreUpload = (
   saveTo: (path: string) => Promise<void>,
   runWrite: FastifyReply['runWrite'],
+  options: { readonly isClone: boolean | undefined },
 ) => Promise<RestoreReport & { readonly warning: string | undefined }>
 
 /** What the node provides to the HTTP API. */

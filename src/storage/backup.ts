@@ -57,7 +57,8 @@ export async function writeBackup(file: RegisterFile, path: string, origin: Back
     using copy = new DatabaseSync(path)
     copy.exec(`PRAGMA locking_mode = EXCLUSIVE; PRAGMA journal_mode = DELETE; PRAGMA application_id = ${backupId};
       DROP TABLE IF EXISTS origin; CREATE TABLE origin (json TEXT NOT NULL, checksum INTEGER NOT NULL) STRICT`)
-    const json = JSON.stringify({ ...origin, nodeId: file.node.id })
+    const { registers } = copy.prepare('SELECT count(*) AS registers FROM register').get() ?? {}
+    const json = JSON.stringify({ ...origin, nodeId: file.node.id, registers })
     copy.prepare('INSERT INTO origin VALUES (?, ?)').run(json, crc32(json))
   } catch (error) {
     for (const suffix of ['', '-wal', '-shm', '-journal']) rmSync(path + suffix, { force: true })
@@ -84,8 +85,10 @@ export function* verifyBackup(path: string, name = path): Steps<Backup> {
       else if (parseRegisterKey(key)) sizes.rulesetBytes += key.length + (value?.length ?? 0)
       yield
     }
-    if (sizes.registers === 0) throw unusable(`${name} is a backup of an empty node.`, 'Use an earlier backup.')
-    const origin = readOrigin(database, node)
+    if (sizes.registers === 0)
+      throw unusable(`${name} is a backup of an empty node.`, 'Only a backup with data can be restored.')
+    const { registers = sizes.registers, ...origin } = readOrigin(database, node)
+    if (registers !== sizes.registers) throw new Error(`it has ${sizes.registers} records instead of ${registers}`)
     const id = [node, [origin, sizes]].map((part) => crc32(JSON.stringify(part)).toString(16).padStart(8, '0')).join('')
     return { path, id, ...origin, ...sizes, notes: node.notes, fallbacks: new FallbackTable(database).records() }
   } catch (error) {
@@ -116,15 +119,15 @@ export function supersedes(later: Backup, earlier: Backup): boolean {
   return readKeys(later).isSupersetOf(readKeys(earlier))
 }
 
-function readOrigin(database: DatabaseSync, node: NodeRow): BackupOrigin {
+function readOrigin(database: DatabaseSync, node: NodeRow): BackupOrigin & { readonly registers?: number } {
   // A node saves its time right before a backup.
   const unnamed = { cluster: null, createdWallMs: node.notes.wallMs }
   if (!database.prepare("SELECT 1 FROM sqlite_schema WHERE name = 'origin'").get()) return unnamed
   const { json, checksum } = database.prepare('SELECT * FROM origin').get() ?? {}
   if (crc32(String(json)) !== checksum) throw new Error('its origin fails its checksum')
-  const { cluster, createdWallMs, nodeId } = JSON.parse(String(json))
+  const { cluster, createdWallMs, nodeId, registers } = JSON.parse(String(json))
   // Version 0.5.0 keeps the table when it restores a file, and copies it into its own backups.
-  return nodeId === node.id ? { cluster, createdWallMs } : unnamed
+  return nodeId === node.id ? { cluster, createdWallMs, registers } : unnamed
 }
 
 /** SQLite would take an empty file, or the database of another program, for a mesh without flags. */
@@ -138,6 +141,8 @@ function checkHeader(path: string, name: string): void {
       closeSync(descriptor)
     }
   } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === 'EISDIR')
+      throw unusable(`${name} is a directory.`, 'Name a file from flags-mesh backup.')
     throw unusable(`${name} cannot be read (${(error as Error).message}).`, 'Check its path and its owner.')
   }
   if (id.readUInt32BE() !== backupId)

@@ -3,6 +3,7 @@ import { linkSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { createServer, request } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { join } from 'node:path'
+import { DatabaseSync } from 'node:sqlite'
 import { text } from 'node:stream/consumers'
 import { gzipSync } from 'node:zlib'
 import { expect, onTestFinished, test } from 'vitest'
@@ -30,6 +31,11 @@ async function backUp(flags = 1, webhookUrl?: string, cluster = uniqueCluster())
   const file = join(dataDir, 'flags.backup')
   expect(await run(original, 'backup', file)).toMatchObject({ code: 0 })
   return { cluster, dataDir, original, file }
+}
+
+function edit(file: string, sql: string) {
+  using database = new DatabaseSync(file)
+  database.exec(sql)
 }
 
 async function startPair(cluster = uniqueCluster()) {
@@ -109,6 +115,40 @@ test('--restore stays out of a live cluster, but survives restarts and shared se
   await Promise.all([first.end('SIGKILL'), second.end('SIGKILL')])
   rmSync(file)
   expect(await flagKeysOf(await start(cluster, restore, dataDir))).toEqual(new Set(['f0', 'later']))
+})
+
+test('--restore stays out of a cluster that once recovered from the same file', async () => {
+  const [{ file }, cluster] = [await backUp(), uniqueCluster()]
+  const production = await start(cluster)
+  await run(production, 'restore-backup', file)
+  const drill = ['serve', '--port', '0', '--mesh-port', '0', ...options, '--cluster', cluster, '--restore', file]
+  expect(await runMain([...drill, '--data-dir', makeDirectory(), ...(await seedOf(production))])).toMatchObject(
+    failure('Omit --restore'),
+  )
+})
+
+test('a backup that has lost a record is rejected', async () => {
+  const [{ file }, node] = await Promise.all([backUp(2), start()])
+  edit(file, "DELETE FROM register WHERE key LIKE '%|f1|%'")
+  expect(await run(node, 'restore-backup', file)).toMatchObject(failure('records instead of'))
+})
+
+test('--clone leaves out the webhooks of a backup that does not name its cluster', async () => {
+  const clone = await start()
+  const { file } = await backUp(1, `${clone.url}/receiver`)
+  edit(file, 'DROP TABLE origin')
+  expect(await run(clone, 'restore-backup', file, '--clone')).toMatchObject({ code: 0 })
+  expect((await ask(clone, 'GET', '/hooks'))?.body).toMatchObject({ hooks: [] })
+})
+
+test('a restore waits until an unreachable member is forgotten', async () => {
+  const [{ file }, [first, second]] = await Promise.all([backUp(), startPair()])
+  await second.end('SIGKILL')
+  await expect.poll(async () => (await meshOf(first)).members.map(({ state }) => state)).toContain('dead')
+  expect(await upload(first, readFileSync(file))).toBe(503)
+  const lost = (await meshOf(first)).members.find(({ state }) => state === 'dead')
+  expect(await run(first, 'forget', lost?.address ?? '')).toMatchObject({ code: 0 })
+  expect(await run(first, 'restore-backup', file)).toMatchObject({ code: 0 })
 })
 
 test('a restored cluster calls its webhooks only for new changes, and a clone has none', async () => {

@@ -34,9 +34,13 @@ export function backupRoute(
           'This node stores nothing, so it has no backup. Use a node with a --data-dir.',
         )
       const file = await backUp().catch(({ message }: Error) => {
-        throw new FlagsError('STORAGE_UNAVAILABLE', `This node cannot make a backup: ${message}. Use another node.`, {
-          retryAfterSeconds: 5,
-        })
+        throw new FlagsError(
+          'STORAGE_UNAVAILABLE',
+          `This node cannot make a backup: ${message}. Try another node, if one has the data.`,
+          {
+            retryAfterSeconds: 5,
+          },
+        )
       })
       const { size } = await file.stat()
       const content = file.createReadStream()

@@ -11,11 +11,9 @@ import { actorOf } from '../access/guard.ts'
 import { addWarning } from '../add-warning.ts'
 import { countUnreachable, otherNodes } from '../other-nodes.ts'
 import type { NodeView } from '../ports.ts'
+import { trueOrFalse } from '../schemas.ts'
 import type { RouteServices } from '../services.ts'
 import type { App } from '../types.ts'
-
-/** A node that is loading a large backup can look dead for this long. */
-const loadingMsMax = 30_000
 
 /** Adds `POST /restore`, which fills an empty cluster from the file that `GET /backup` returns. */
 export function restoreRoute(
@@ -43,7 +41,11 @@ export function restoreRoute(
           responses: { 200: restoreReport },
         },
       },
-      schema: { querystring: z.strictObject({}) },
+      schema: {
+        querystring: z.strictObject({
+          clone: trueOrFalse.describe('Leave out the webhooks, even if the backup does not name another cluster'),
+        }),
+      },
       async handler(request, reply) {
         if (!restore)
           throw new FlagsError('NOT_FOUND', 'This node stores nothing, so it cannot restore. Give it a --data-dir.')
@@ -52,9 +54,10 @@ export function restoreRoute(
           (path) => saveBody(request.raw, path),
           (work) =>
             reply.runWrite((options) => {
-              checkNoRecentLoss(node)
+              checkAllReachable(node)
               return work(options)
             }),
+          { isClone: request.query.clone },
         )
         logger.info({ actor: actorOf(request).name, nodes: report.nodes }, 'restore complete')
         addWarning(reply, warning)
@@ -66,10 +69,10 @@ export function restoreRoute(
   })
 }
 
-function checkNoRecentLoss(node: NodeView): void {
-  const lost = otherNodes(node).find(({ state, stateMs }) => state === 'dead' && (stateMs ?? 0) < loadingMsMax)
+function checkAllReachable(node: NodeView): void {
+  const lost = otherNodes(node).find(({ state }) => state === 'dead')
   if (!lost) return
-  const message = `The node ${lost.address} has just stopped responding, and may have data. Nothing was changed. Try again.`
+  const message = `The node ${lost.address} is unreachable and may have data. Nothing was changed. Start it, or if it is lost, run: flags-mesh forget ${lost.address}`
   throw new FlagsError('NOT_READY', message, { retryAfterSeconds: 5 })
 }
 

@@ -48,14 +48,14 @@ export class Restorer {
     this.#deps = deps
   }
 
-  readonly restoreUpload: RestoreUpload = async (saveTo, runWrite) => {
+  readonly restoreUpload: RestoreUpload = async (saveTo, runWrite, options) => {
     const { rules, catalog, config } = this.#deps
     // Spares a live cluster the upload.
     if (catalog.ruleset.bytes() > 0 && !rules.get(restoreMarkerKey)) throw hasData('The cluster already has data.')
     const path = temporaryPathIn(config.dataDir)
     try {
       await saveTo(path)
-      const plan = await this.plan(await yieldEvery(verifyBackup(path, 'The file')))
+      const plan = await this.plan(await yieldEvery(verifyBackup(path, 'The file')), options)
       const peers = rules.peers().map(({ address }) => address)
       await runWrite(({ slot }) => this.#restoreInTurn(plan, slot.fence))
       await this.#awaitPeers(peers)
@@ -66,7 +66,7 @@ export class Restorer {
   }
 
   /** Throws TOO_LARGE if the node would run out of memory, now and at every restart. */
-  async plan(backup: Backup): Promise<RestorePlan> {
+  async plan(backup: Backup, options: { readonly isClone?: boolean | undefined } = {}): Promise<RestorePlan> {
     const { config, now } = this.#deps
     const neededBytes = memoryToRestore(backup)
     if (neededBytes > memoryBytes()) {
@@ -76,7 +76,7 @@ export class Restorer {
     // A time in the future would silence the webhooks until then.
     const stamp = makeStamp(Math.floor(Math.min(backup.createdWallMs, now().wallMs)), 0, backup.id)
     const marker = { key: restoreMarkerKey, stamp, seen: noStamp, value: new TextEncoder().encode('{"schema":1}') }
-    const isClone = backup.cluster !== null && backup.cluster !== config.cluster
+    const isClone = options.isClone || (backup.cluster !== null && backup.cluster !== config.cluster)
     const plan = { backup, marker, isClone, replacements: new Map<string, RegisterRecord>() }
     await forEachYielding(restoredRecords(plan), (record) => {
       const suspended = suspendMissedRelease(record, backup.createdWallMs, now().wallMs)
@@ -168,7 +168,7 @@ export function hasData(problem: string): FlagsError {
 
 function webhookWarning({ backup, isClone }: RestorePlan): string | undefined {
   if (backup.webhooks === 0) return undefined
-  if (isClone) return 'the webhooks were not restored, because the backup comes from a cluster with another name'
+  if (isClone) return 'the webhooks were not restored, because they belong to the original cluster'
   if (backup.cluster !== null) return undefined
   return 'the backup does not name its cluster, so its webhooks are active: if this is a clone, remove them'
 }

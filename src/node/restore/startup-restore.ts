@@ -6,7 +6,7 @@ import { yieldEvery } from '../../base/pauses/yield-every.ts'
 import type { Config } from '../../config/config.ts'
 import { emptyRoot } from '../../crdt/digest.ts'
 import type { Mesh } from '../../mesh/mesh.ts'
-import type { Address, Collection } from '../../replica/ports.ts'
+import type { Address } from '../../replica/ports.ts'
 import { collectionOf, decodePacket } from '../../replica/wire/wire.ts'
 import { verifyBackup } from '../../storage/backup.ts'
 import { DataDirectory, privateMode } from '../../storage/data-directory.ts'
@@ -49,10 +49,16 @@ export async function restoreAtStartup(path: string, deps: StartupRestoreDeps): 
   await restorer.restore(plan)
 }
 
-/** Returns undefined for other questions. */
-export function answerRestoreQuestion(question: unknown, rules: Collection): boolean | undefined {
+/**
+ * Admits a restoring node only if it shares this node's `--restore` setting. Otherwise it is a drill, which happens to
+ * use the backup that this cluster once recovered from. Returns undefined for other questions.
+ */
+export function answerRestoreQuestion(
+  question: unknown,
+  { rules, config }: Pick<StartupRestoreDeps, 'rules' | 'config'>,
+): boolean | undefined {
   const id = isObject(question) ? question.restoredFrom : undefined
-  return typeof id === 'string' ? isRestoredFrom(rules, id) : undefined
+  return typeof id === 'string' ? config.restore !== null && isRestoredFrom(rules, id) : undefined
 }
 
 /** Nodes often share their settings, so the others may have restored the same backup first. */

@@ -23,8 +23,9 @@ export function addRestoreBackupCommand(program: Command, start: Start): void {
     .command('restore-backup')
     .argument('<file>', 'a file from flags-mesh backup')
     .description('restore a backup into a running, empty cluster')
+    .option('--clone', 'leave out the webhooks, for a drill or a staging copy')
   talking(command).action(
-    start(async ({ api, print, terminal }, file: string) => {
+    start(async ({ api, print, terminal }, file: string, { clone }: { readonly clone?: boolean }) => {
       // The node checks it too, but only after the upload.
       await yieldEvery(verifyBackup(file))
       if (statSync(file).size > backupBytesMax)
@@ -33,7 +34,7 @@ export function addRestoreBackupCommand(program: Command, start: Start): void {
         )
       terminal.err(`${file} is intact. Uploading it to ${api.url} and waiting for the nodes.\n`)
       // A backup shrinks to a quarter, and proxies limit the size of bodies.
-      const report = await upload(api, terminal, await buffer(createReadStream(file).compose(createGzip())))
+      const report = await upload(api, terminal, await buffer(createReadStream(file).compose(createGzip())), clone)
       const { cluster, createdAt, flags, nodes } = report
       const origin = cluster === null ? 'an unknown cluster' : `the cluster '${cluster}'`
       await print(
@@ -45,12 +46,18 @@ export function addRestoreBackupCommand(program: Command, start: Start): void {
   )
 }
 
-async function upload(api: ApiClient, terminal: Terminal, body: Uint8Array): Promise<RestoreReport> {
+async function upload(api: ApiClient, terminal: Terminal, body: Uint8Array, clone?: boolean): Promise<RestoreReport> {
   const content = { body, contentType: 'application/vnd.sqlite3', contentEncoding: 'gzip' }
   for (const deadlineMs = performance.now() + waitMsMax; ; await delay(retryMs)) {
     const { sent, stop } = startProgress(terminal, body.length)
     try {
-      const response = api.request({ method: 'POST', path: '/restore', ...content, onSent: sent })
+      const response = api.request({
+        method: 'POST',
+        path: '/restore',
+        query: { clone: clone?.toString() },
+        ...content,
+        onSent: sent,
+      })
       return (await response.finally(stop)) as RestoreReport
     } catch (error) {
       if (!(error instanceof RejectedError) || performance.now() > deadlineMs) throw error
