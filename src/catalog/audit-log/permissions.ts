@@ -195,8 +195,12 @@ export class Permissions {
    * `definition` returns the definition of an API key, whose restrictions decide.
    */
   seesEntry({ namespace, kind, explains, ...entry }: LogEntry, definition: () => unknown): boolean {
-    if (kind !== 'flag' && kind !== 'segment')
-      return !this.isRestricted || this.covers((definition() ?? {}) as Confinement)
+    if (kind !== 'flag' && kind !== 'segment') {
+      if (!this.isRestricted) return true
+      // A grant for some namespaces lists only their entries, and keys and grants belong to none.
+      const scopes = this.#holder.scopes?.filter(({ namespaces }) => includesAll(namespaces, [namespace]))
+      return coverScope(scopes ?? [this.#holder], (definition() ?? {}) as Confinement)
+    }
     if (this.namespaces && !this.namespaces.includes(namespace)) return false
     const { registers } = explains ?? entry
     return registers.length === 0 || registers.some((register) => this.within(namespace).seesRegister(register))

@@ -99,6 +99,10 @@ export function hasRoleHere(role: Role): boolean {
   return grantsHere(role).length > 0
 }
 
+export function seesAllEnvironments(): boolean {
+  return grantsHere('read').some(({ environments }) => !environments)
+}
+
 /** Like `hasRoleHere`, but writes also need the environment, because another grant may only let the user read it. */
 export function may(role: Role, name = environment.value): boolean {
   if (role !== 'write' || !self.value?.grants) return hasRoleHere(role)

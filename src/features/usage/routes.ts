@@ -1,10 +1,12 @@
 import type { FastifyRequest } from 'fastify'
 import { z } from 'zod'
+import { includesAll } from '../../base/confinement.ts'
 import { FlagsError, flagNotFound } from '../../base/errors.ts'
 import { nodeTime } from '../../base/node-time.ts'
 import { yieldEvery } from '../../base/pauses/yield-every.ts'
 import { defaultEnvironment } from '../../evaluation/model/effective-settings.ts'
 import { reading, readingOverview, reportingAll } from '../../http/access/access.ts'
+import { permissionsWithRole } from '../../http/access/select-grants.ts'
 import { warnOfEnvironment } from '../../http/evaluation/warnings.ts'
 import { invalid, missing } from '../../http/openapi/operation.ts'
 import { instant, key, keyParams, namespace } from '../../http/schemas.ts'
@@ -211,9 +213,22 @@ export function staleFlagsRoute(app: App, { catalog, usage, keyUses }: UsageDeps
       operation: { tag: 'Usage', summary: 'List flags that you can remove', responses: { 200: staleFlagsResponse } },
     },
     schema: { querystring: staleQuery },
-    handler(request) {
+    async handler(request) {
       const { namespace, days } = request.query
-      return staleReport(catalog, usage, { namespaces: request.view.namespacesAsked(namespace), days, keyUses })
+      const report = await staleReport(catalog, usage, {
+        namespaces: request.view.namespacesAsked(namespace),
+        days,
+        keyUses,
+      })
+      const skipped = listSkippedNamespaces(request, catalog.ruleset.namespaces())
+      return skipped.length > 0 ? { ...report, skipped } : report
     },
   })
+}
+
+function listSkippedNamespaces({ caller, view, url }: FastifyRequest, all: readonly string[]): readonly string[] {
+  // `request.query` also has the namespace that a grant implies.
+  if (!caller || new URLSearchParams(url.split('?')[1]).has('namespace')) return []
+  const { namespaces } = permissionsWithRole(caller, 'read') ?? view
+  return all.filter((name) => includesAll(namespaces, [name]) && !includesAll(view.namespaces, [name]))
 }

@@ -103,6 +103,10 @@ export const staleFlagsResponse = () =>
     partial: partial(),
     days: z.number(),
     countedSince: instant.describe('If this is later than the start of the period, only `overdue` is reported'),
+    skipped: z
+      .array(z.string())
+      .optional()
+      .describe('Namespaces that were not checked, because the caller can read only some of their environments'),
     flags: z.array(staleFlag()),
     finished: z
       .array(

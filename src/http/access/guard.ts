@@ -134,7 +134,7 @@ function admission(callers: Callers, access: Access, role: Exclude<RequiredRole,
     const caller = selectGrants(request, access, credential.caller)
     request.caller = caller
     if (credential.rank < rank && !isAllowedDryRun(request, access, credential)) {
-      throw new FlagsError('FORBIDDEN', `This request requires the role ${role}. The key has the role ${caller.role}.`)
+      throw lacksRole(caller, role, 'This request')
     }
     if (!sees(caller, access.shows)) {
       throw new FlagsError(
@@ -223,7 +223,12 @@ function keyIn(authorization: string): string | undefined {
  */
 export function requireRole({ caller }: Pick<FastifyRequest, 'caller'>, role: Role, what: string): void {
   if (caller === null || hasRole(caller, role)) return
-  throw new FlagsError('FORBIDDEN', `${what} requires the role ${role}. The key has the role ${caller.role}.`)
+  throw lacksRole(caller, role, what)
+}
+
+function lacksRole(caller: Caller, role: Role, what: string): FlagsError {
+  const actual = caller.grants ? 'None of your grants has it here' : `The key has the role ${caller.role}`
+  return new FlagsError('FORBIDDEN', `${what} requires the role ${role}. ${actual}.`)
 }
 
 /** Returns the author of a change for the history. */

@@ -28,7 +28,7 @@ async function plant({ as }: PeopleTestbed): Promise<void> {
     const mark = `secret-${place.namespace}-${place.environment}`
     const patch = { enabled: false, overrides: { targetingKey: { [mark]: 'on' } } }
     await as(adminKey, 'PATCH', `/flags/vip?${new URLSearchParams(place)}&hold=true&reason=${mark}`, patch)
-    await as(adminKey, 'POST', '/keys', { ...keyFor(place), name: mark })
+    await as(adminKey, 'POST', '/keys', { ...keyFor(place), name: `${mark}-key` })
   }
 }
 
@@ -108,7 +108,11 @@ test('several grants allow and reveal exactly what each of them does on its own'
     { role: 'admin' as const, namespaces: ['bank'], environments: ['live'] },
     { role: 'write' as const, namespaces: ['shop'] },
   ]
-  await fc.assert(property, { numRuns: 12, endOnFailure: true, unbiased: true, examples: [[crossed]] })
+  const overlapping = [
+    { role: 'read' as const, environments: ['qa'] },
+    { role: 'read' as const, namespaces: ['shop'] },
+  ]
+  await fc.assert(property, { numRuns: 12, endOnFailure: true, unbiased: true, examples: [[crossed], [overlapping]] })
 })
 
 test('a grant in another namespace does not change the environment that a request implies', async () => {
@@ -122,4 +126,15 @@ test('a grant in another namespace does not change the environment that a reques
   const ask = (query: string) => bed.as(bed.session('ada', ['admin', 'write']), 'GET', `/flags/vip/evaluate?${query}`)
   expect((await ask('namespace=shop')).status).toBe(200)
   expect(JSON.stringify(await ask('namespace=shop&environment=qa'))).toContain('none of your grants')
+})
+
+test('the stale report names the namespaces that it could not check', async () => {
+  const bed = await createPeopleTestbed()
+  await plant(bed)
+  for (const scope of [{ namespaces: ['bank'] }, { namespaces: ['shop'], environments: ['live'] }])
+    await bed.as(adminKey, 'POST', '/grants', { claim: 'groups', value: scope.namespaces[0], role: 'write', ...scope })
+  const ask = async (groups: string[], query = '') =>
+    JSON.parse((await bed.as(bed.session('ada', groups), 'GET', `/reports/stale${query}`)).text).skipped
+  expect(await ask(namespaces)).toEqual(['shop'])
+  expect([await ask(['bank']), await ask(namespaces, '?namespace=bank')]).toEqual([undefined, undefined])
 })

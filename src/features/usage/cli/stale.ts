@@ -66,7 +66,7 @@ function sourceText(source: readonly SourceReference[]): string {
 }
 
 function describe(report: StaleReport, find: FindSource | undefined): string {
-  const { days, countedSince, partial } = report
+  const { days, countedSince, partial, skipped } = report
   const rows = listStale(report).map((flag) => [
     flag.namespace === 'default' ? flag.key : `${flag.namespace} ${flag.key}`,
     flag.reasons.map((reason) => sentenceOf(reason, days, flag)).join('; '),
@@ -87,9 +87,14 @@ function describe(report: StaleReport, find: FindSource | undefined): string {
   ]
   const table = formatTable([head, ...rows])
   const isYoung = Date.parse(countedSince) > Date.now() - days * 86_400_000
-  const notice = isYoung ? `Evaluations are counted only since ${countedSince}. Use fewer --days.\n` : ''
+  const notice = [
+    isYoung ? `Evaluations are counted only since ${countedSince}. Use fewer --days.\n` : '',
+    skipped ? `Not checked: ${skipped.join(', ')}. That takes read access to every environment there.\n` : '',
+  ].join('')
   if (partial) return `${rows.length === 0 ? '' : table}${notice}${partialNotice} The list can lack stale flags.\n`
-  return (rows.length === 0 ? 'No flag is stale.\n' : table) + notice
+  return (
+    (rows.length === 0 ? `No flag is stale${skipped ? ' in the namespaces that were checked' : ''}.\n` : table) + notice
+  )
 }
 
 function usersOf({ flags, segments, clients, services = clients }: StaleFlag['blockedBy']): string {

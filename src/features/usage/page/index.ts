@@ -1,3 +1,4 @@
+import { seesAllEnvironments } from '../../../dashboard/state/scope.ts'
 import './usage.css'
 import type { PageFeature } from '../../../dashboard/page-feature.ts'
 import { root } from '../../../dashboard/root.ts'
@@ -15,6 +16,7 @@ export const usagePage: PageFeature = {
       icon: 'stale',
       group: 'organize',
       needsFlags: true,
+      isShown: seesAllEnvironments,
       load: async () => (await components()).StaleScreen,
     },
   ],

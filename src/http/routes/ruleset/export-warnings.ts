@@ -18,9 +18,10 @@ interface Exported {
 /** Warns in the header `Flags-Warning` if an import of the exported document would not restore all flags. */
 export function warnOfExport(reply: FastifyReply, { namespace, at, newer, node, catalog }: Exported): void {
   const { namespaces, environments } = reply.request.view
+  const differsByNamespace = reply.request.caller?.scopes !== undefined
   const own = [
     ...(namespaces && namespace === undefined ? [`the namespaces ${listOf(namespaces)}`] : []),
-    ...(environments ? [`the environments ${listOf(environments)}`] : []),
+    ...(environments ? [`the environments${differsByNamespace ? '' : ` ${listOf(environments)}`}`] : []),
   ]
   const isLate = node.isolated()
   const unreachable = isLate ? 0 : countUnreachable(node)
@@ -32,7 +33,11 @@ export function warnOfExport(reply: FastifyReply, { namespace, at, newer, node, 
     ...(unreachable > 0
       ? [`the export can lack changes of other nodes, because this one has lost ${unreachable} of its peers`]
       : []),
-    ...(own.length > 0 ? [`the export contains only ${own.join(' and ')} of the API key`] : []),
+    ...(own.length > 0
+      ? [
+          `the export contains only ${own.join(' and ')} of ${reply.request.caller?.grants ? 'your grants' : 'the API key'}`,
+        ]
+      : []),
     ...(at !== undefined && at > nodeTime.wallMs()
       ? ['the time is in the future, so the export has the current flags']
       : []),
