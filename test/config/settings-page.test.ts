@@ -10,9 +10,9 @@ function settingsPage(): string {
       return `| ${cells.map((cell) => cell.replaceAll('|', '\\|')).join(' | ')} |`
     },
   )
-  return `# Settings of a node
+  return `# Node settings
 
-Each setting is an option of \`flags-mesh serve\` and a variable. The option wins. The file in a variable that ends with \`_FILE\` contains the value. [Go to production](../guides/go-to-production.md) explains what to set.
+You can pass each setting as an option to \`flags-mesh serve\` or as an environment variable. Options take precedence, and variables ending in \`_FILE\` read the value from a file. See [Go to production](../guides/go-to-production.md) for a recommended setup.
 
 <!-- generated from the declarations -->
 

@@ -73,7 +73,7 @@ test('the documentation of CI jobs has the subjects, issuers and roles of today'
 })
 
 test('the documentation names the limits that the default options of clients set', () => {
-  expect(docs('reference/other-sdks.md')).toContain(`Providers of flagd wait ${flagd.deadlineMs} ms for all flags`)
+  expect(docs('reference/other-sdks.md')).toContain(`flagd providers wait ${flagd.deadlineMs} ms for all flags`)
 })
 
 test('the published clients still have the numbers of the contracts', async () => {

@@ -25,6 +25,7 @@ const root = join(import.meta.dirname, '../..')
 const pages = [
   'README.md',
   'docs/guides/concepts.md',
+  'docs/reference/environments.md',
   'docs/reference/evaluation.md',
   'docs/guides/command-line.md',
   'docs/guides/agents.md',

@@ -229,14 +229,14 @@ export const flagd: Connect = async (url, port = 0) => {
 
 /** One client for each row of the table in docs/guides/experiments.md, with the algorithm of its rollouts. */
 export const rows: Readonly<Record<string, readonly [connect: Connect, algorithm?: string]>> = {
-  'Clients for TypeScript, Python and Go': [local],
-  'Snapshot of the TypeScript client': [snapshot],
+  'TypeScript, Python, Go and Java clients': [local],
+  'TypeScript client snapshot': [snapshot],
   RemoteFlagsClient: [remote],
   'OpenFeature web provider for OFREP': [ofrepWeb],
   'OFREP, GET /flags/KEY/evaluate, POST /evaluate': [http],
-  'LaunchDarkly, SDKs for servers': [launchDarkly({}), 'launchdarkly'],
-  'Unleash, SDKs for servers': [unleash, 'unleash'],
-  'Unleash, SDKs for browsers and apps': [unleashWeb, 'unleash'],
+  'LaunchDarkly server SDKs': [launchDarkly({}), 'launchdarkly'],
+  'Unleash server SDKs': [unleash, 'unleash'],
+  'Unleash browser and mobile SDKs': [unleashWeb, 'unleash'],
   flagd: [flagd, 'flagd'],
 }
 
