@@ -98,7 +98,7 @@ async function drawDesktop(page: Tab): Promise<void> {
   await page.getByText('Individual target').first().waitFor()
   await draw(page, 'why', ['light'])
 
-  await page.getByRole('link', { name: 'Mesh' }).click()
+  await page.getByRole('link', { name: 'Cluster' }).click()
   await page.getByText('5 Healthy').waitFor()
   await draw(page, 'mesh')
 }

@@ -16,10 +16,10 @@ export const leveledFeatures = {
   chatMessages: { level: 1, effect: 'webhooks send messages that Slack and Teams cannot read' },
   receipts: { level: 1, effect: 'clients are not counted, so that --wait fails' },
   givenSecrets: { level: 2, effect: 'keys with a given secret are rejected' },
-  stops: { level: 3, effect: 'an import or a rollback turns on a flag that is held off' },
+  stops: { level: 3, effect: 'an import or a rollback overrides the kill switch' },
   webhookFormats: { level: 3, effect: 'the host of a webhook decides its format' },
   defaultAlgorithms: { level: 4, effect: 'percentages that name no algorithm use the algorithm flags' },
-  turns: { level: 5, effect: 'writes do not take turns, so concurrent ones can replace each other' },
+  turns: { level: 5, effect: 'writes are not serialized, so concurrent ones can overwrite each other' },
   sharedClients: { level: 5, effect: 'clients behind a load balancer can count twice' },
   init: { level: 5, effect: 'the environments, protections and freezes of all namespaces have no effect' },
 } as const satisfies Record<string, { readonly level: number; readonly effect: string }>

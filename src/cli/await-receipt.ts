@@ -56,7 +56,9 @@ export async function printReceipt(
   const reverted = all.flatMap((reach) => revertedText(reach, change.enabled) ?? [])
   if (reverted.length > 0) throw new CommandError(reverted.join(' '))
   if (!all.every(isComplete))
-    throw new CommandError(`The change is stored, but some did not confirm it within ${change.timeoutMs / 1_000} s.`)
+    throw new CommandError(
+      `The change is stored, but some nodes or clients did not confirm it within ${change.timeoutMs / 1_000} s.`,
+    )
   if (change.enabled === false && change.isPartial) await reportClientsStillOn(session, all)
 }
 
@@ -122,7 +124,7 @@ function revertedText(reach: Receipt, enabled: boolean | undefined): string | un
   const against = nodesAgainst(reach, enabled)
   if (against === 0)
     return enabled === false && next?.enabled
-      ? `${key} is off, but a schedule turns it on in ${environment} at ${next.at}. Repeat the command to end it.`
+      ? `${key} is off, but a schedule turns it on in ${environment} at ${next.at}. Run the command again to cancel the schedule.`
       : undefined
   const state = enabled ? 'off' : 'on'
   const found = `${key} is ${state} in ${environment} at ${against} of ${nodes.total} nodes`

@@ -19,7 +19,7 @@ export async function addCompletion(
     program
       .command('completion')
       .argument('<shell>', 'bash, zsh, fish or powershell')
-      .description('print the completion script of a shell: source <(flags-mesh completion bash)')
+      .description('print a shell completion script: source <(flags-mesh completion bash)')
     return
   }
   if (asked === 'completion' && words[0] === 'bash') adaptBashScript(program)

@@ -12,7 +12,7 @@ const firstScreen = `Flags, a feature-flag server that needs no database.
 
 Start:
   serve              run a node, with the dashboard at http://127.0.0.1:8080
-  login URL          connect to a mesh of nodes
+  login URL          connect to a cluster
   init NAME...       declare the environments, such as staging production
 Release:
   create KEY         create a flag, which is off
@@ -22,7 +22,7 @@ Release:
   on KEY             turn it on now
   delete KEY         remove a finished flag
 In an incident:
-  status             show releases, stopped flags, last changes and nodes
+  status             show releases, stopped flags, recent changes and nodes
   why KEY --user ID  explain what a user gets
   off KEY            turn a flag off
   undo VERSION       revert a change
@@ -50,7 +50,7 @@ export function addHelp(program: Command, topics: readonly Topic[], terminal: Te
     .command('help')
     .argument('[command]', `a command, all, or a topic: ${names}`)
     .allowExcessArguments()
-    .description('show the options of a command, or the commands of a topic')
+    .description('show help for a command or a topic')
     .action((name: string | undefined) => {
       const command = program.commands.find((one) => [one.name(), ...one.aliases()].includes(name ?? ''))
       const topic = topics.find(({ topic }) => topic === name)

@@ -118,8 +118,7 @@ function readOptions(settings: Settings, argv: readonly string[]): Map<string, G
   const { tokens } = parseArgs({ args: [...argv], options, strict: false, tokens: true })
   const given = new Map<string, Given>()
   for (const token of tokens) {
-    if (token.kind === 'positional')
-      throw new UsageError(`There is no place for the argument ${token.value}; see --help.`)
+    if (token.kind === 'positional') throw new UsageError(`Unexpected argument ${token.value}; see --help.`)
     if (token.kind !== 'option') continue
     const name = names.get(token.name)
     if (name === undefined) throw new UsageError(`There is no option ${token.rawName}; see --help.`)
@@ -163,7 +162,7 @@ function warningsAbout(settings: Settings, env: NodeJS.ProcessEnv): string[] {
   const links = ours.filter(([name, text]) => variables.includes(name) && isServiceLink(text ?? ''))
   const unknown = ours.filter(([name]) => !known.has(name) && !besideLinks.some((pattern) => pattern.test(name)))
   return [
-    ...links.map(([name]) => `${name} is a service link of Kubernetes: set enableServiceLinks: false`),
+    ...links.map(([name]) => `${name} is a Kubernetes service link: set enableServiceLinks: false`),
     ...unknown.map(([name]) => `${name} is unknown: flags-mesh serve --help lists the variables`),
   ]
 }

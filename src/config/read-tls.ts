@@ -7,8 +7,7 @@ export function readTls(
   keyFile: string,
 ): { readonly certFile: string; readonly keyFile: string } | undefined {
   if (certFile === '' && keyFile === '') return undefined
-  if (certFile === '' || keyFile === '')
-    throw new UsageError('--tls-cert and --tls-key go together: give both, or none.')
+  if (certFile === '' || keyFile === '') throw new UsageError('Set both --tls-cert and --tls-key, or neither.')
   try {
     process
       .getBuiltinModule('node:tls')

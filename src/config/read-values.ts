@@ -85,7 +85,9 @@ export function readNames(text: string): readonly string[] {
 /** Returns a mistake for a name that no namespace has, such as `billing shop`, because its flags reach web pages. */
 export function namespaceMistake(text: string): string | undefined {
   const wrong = partsOf(text).find((name) => !/^[\w.\-/:]+$/.test(name))
-  return wrong === undefined ? undefined : `contains '${wrong}', which is no namespace: separate names with commas`
+  return wrong === undefined
+    ? undefined
+    : `contains '${wrong}', which is not a valid namespace: separate names with commas`
 }
 
 export function readName(text: string): string | null {

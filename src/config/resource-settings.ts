@@ -31,7 +31,7 @@ export const resourceSettings = {
     {
       value: 'DAYS',
       default: '90',
-      help: 'Days for which the audit log keeps an entry; use the same value on all nodes.',
+      help: 'How many days the audit log keeps an entry; use the same value on all nodes.',
     },
     'a whole number from 90 to 3650',
     (text) => atLeast(90, readWhole(text, 3_650)),
@@ -75,7 +75,7 @@ export const resourceSettings = {
     {
       value: 'SECONDS',
       default: '0',
-      help: 'Time that changes of other nodes may wait for the disk, to spare SD cards. Own changes never wait.',
+      help: "How long to buffer other nodes' changes before saving them, to reduce SD card wear. Local writes never wait.",
     },
     'a whole number from 0 to 3600',
     (text) => readWhole(text, 3_600),
@@ -84,7 +84,7 @@ export const resourceSettings = {
   usageInMemory: setting(
     {
       default: 'false',
-      help: 'Keep the counts of evaluations in memory, to spare SD cards. A restarted node gets them from its peers.',
+      help: 'Keep evaluation counts in memory to reduce SD card wear. A restarted node gets them from its peers.',
     },
     'true or false',
     readSwitch,

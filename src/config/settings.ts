@@ -34,13 +34,17 @@ const logLevels = ['trace', 'debug', 'info', 'warn', 'error', 'fatal', 'silent']
 export const settings = {
   /** Bind address for HTTP (TCP) and the mesh (UDP). The default is loopback because a new node has no keys. */
   host: setting(
-    { value: 'HOST', default: '127.0.0.1', help: 'Address that HTTP and the mesh listen on; 0.0.0.0 for all.' },
+    {
+      value: 'HOST',
+      default: '127.0.0.1',
+      help: 'Address to listen on for HTTP and cluster traffic; 0.0.0.0 for all interfaces.',
+    },
     'an address or a host name',
     readHost,
   ),
   /** TCP port of the HTTP API. */
   port: setting(
-    { value: 'PORT', default: '8080', help: 'Port for HTTP; 0 lets the system choose.' },
+    { value: 'PORT', default: '8080', help: 'HTTP port; 0 picks a free one.' },
     'a whole number from 0 to 65535',
     readPort,
   ),
@@ -49,7 +53,7 @@ export const settings = {
     {
       value: 'PORT',
       default: '7946',
-      help: 'UDP port of the mesh; 0 lets the system choose. By default, the next free port from 7946 on.',
+      help: 'UDP port for cluster traffic; 0 picks a free one. Defaults to the first free port starting at 7946.',
     },
     'a whole number from 0 to 65535',
     readPort,
@@ -59,7 +63,7 @@ export const settings = {
     {
       value: 'PORT',
       otherwise: 'off',
-      help: 'Port for providers of flagd that evaluate in process (gRPC), usually 8015.',
+      help: 'gRPC port for in-process flagd providers, usually 8015.',
     },
     'a whole number from 0 to 65535',
     (text) => (text === '' ? { port: null } : portOf(text)),
@@ -69,7 +73,7 @@ export const settings = {
     {
       value: 'HOST[:PORT]',
       otherwise: 'host, or the first external address',
-      help: 'Address under which peers reach this node; with another mesh port, if the network translates it.',
+      help: 'Address that peers use to reach this node. Behind NAT, include the external UDP port.',
     },
     'an address or a host name that peers can reach',
     (text) => (text === '' ? { host: null, port: null } : readAdvertised(text)),
@@ -78,14 +82,14 @@ export const settings = {
     {
       value: 'PORT',
       otherwise: 'port',
-      help: 'HTTP port under which peers reach this node, if the network translates it.',
+      help: 'HTTP port that peers use to reach this node, if it is behind NAT.',
     },
     'a whole number from 1 to 65535',
     (text) => (text === '' ? { port: null } : portOf(text, 1)),
   ),
   /** Clients receive the URLs of all nodes for failover. Behind a proxy they cannot use the URLs of the peers. */
   publicUrl: setting(
-    { value: 'URL', help: 'Where clients reach this node, if a proxy or a load balancer is in front of it.' },
+    { value: 'URL', help: 'URL that clients use, if the node is behind a proxy or load balancer.' },
     'a URL that begins with https:// or http://, without a query',
     (text) => (text === '' ? { url: null } : readPublicUrl(text)),
   ),
@@ -94,20 +98,20 @@ export const settings = {
     {
       value: 'URL',
       otherwise: 'public-url',
-      help: 'The load balancer that a node without peers asks whether other nodes serve.',
+      help: 'Load balancer URL that a degraded node calls to check whether healthier nodes are serving.',
     },
     'a URL that begins with https:// or http://, without a query',
     (text) => (text === '' ? { url: null } : readPublicUrl(text)),
   ),
   /** None by default, because any caller can send the header. */
   trustProxy: setting(
-    { value: 'ADDRESS,...', help: 'Addresses and networks of proxies whose X-Forwarded-For names the client.' },
+    { value: 'ADDRESS,...', help: 'Proxy addresses and networks whose X-Forwarded-For header is trusted.' },
     'the addresses or networks of your proxies, separated by commas, like 10.0.0.5,10.1.0.0/16',
     readNetworks,
   ),
   /** At most 64 characters, because each HELLO packet contains the name. */
   cluster: setting(
-    { value: 'NAME', default: 'flags', help: 'Name of the mesh; meshes of different names ignore each other.' },
+    { value: 'NAME', default: 'flags', help: 'Cluster name. Clusters with different names ignore each other.' },
     '1 to 64 letters, digits, dots, dashes and underscores',
     (text) => (/^[A-Za-z0-9._-]{1,64}$/.test(text) ? text : null),
   ),
@@ -116,14 +120,14 @@ export const settings = {
     {
       value: 'GROUP:PORT',
       default: '239.255.70.71:7947',
-      help: 'Multicast group for finding peers in the same network; off uses only the seeds.',
+      help: 'Multicast group for discovering peers on the local network; off uses only the seeds.',
     },
     'off, or a group from 224.0.0.0 to 239.255.255.255 and a port, like 239.255.70.71:7947',
     readMulticast,
   ),
   /** First peers where multicast does not work. The node resolves their names every 60 s, because containers move. */
   seeds: setting(
-    { value: 'HOST:PORT,...', help: 'Mesh addresses of peers; host names are resolved again every 60 s.' },
+    { value: 'HOST:PORT,...', help: 'UDP addresses of peers to join. Host names are resolved again every 60 s.' },
     'mesh addresses with ports, separated by commas, like 10.0.0.5:7946,flags.internal:7946',
     readSeeds,
   ),
@@ -131,7 +135,7 @@ export const settings = {
   newMesh: setting(
     {
       default: 'false',
-      help: 'Start a new mesh: be ready without flags before a seed answers. For the first node only.',
+      help: 'Start a new cluster without waiting for a seed to answer. Use it on the first node only.',
       mistakeIn: (text) =>
         readSwitch(text)
           ? 'is for the first start: after the loss of its disk, the node would answer without flags'
@@ -144,7 +148,7 @@ export const settings = {
   renameMesh: setting(
     {
       default: 'false',
-      help: 'Use a copy of the data of another mesh under the name of --cluster, with a new node id.',
+      help: "Adopt a copy of another cluster's data directory under the --cluster name, with a new node ID.",
       mistakeIn: (text) =>
         readSwitch(text) ? 'is for one start: afterwards, the node would accept a wrong disk' : undefined,
     },
@@ -156,7 +160,7 @@ export const settings = {
     {
       value: 'DIR',
       otherwise: './data/PORT',
-      help: 'Directory of the stored state, for this node alone; :memory: stores nothing.',
+      help: "Directory for this node's data, which no other node may share; :memory: stores nothing.",
       explain: explainDirectory,
       mistakeIn: directoryMistake,
     },
@@ -177,7 +181,7 @@ export const settings = {
     {
       value: 'KEY,...',
       secret: true,
-      help: 'Keys of the mesh; the first encrypts, all decrypt; none also accepts messages without encryption. Create one: flags-mesh keygen mesh.',
+      help: 'Keys that encrypt cluster traffic. The first encrypts and all decrypt; none also accepts unencrypted messages. Create one: flags-mesh keygen mesh.',
       mistakeIn: openMeshMistake,
     },
     '32-byte keys in base64, separated by commas; create one with: flags-mesh keygen mesh',
@@ -185,8 +189,8 @@ export const settings = {
   ),
   /** An empty text leaves the node open. Fewer than 16 characters are easy to guess. */
   adminKey: setting(
-    { value: 'KEY', secret: true, help: 'API key with all rights. Create one: flags-mesh keygen api.' },
-    'at least 16 characters of ASCII without blanks; create one with: flags-mesh keygen api',
+    { value: 'KEY', secret: true, help: 'API key with full access. Create one: flags-mesh keygen api.' },
+    'at least 16 ASCII characters without spaces; create one with: flags-mesh keygen api',
     readAdminKey,
   ),
   ...signInSettings,
@@ -203,7 +207,7 @@ export const settings = {
     {
       value: 'NUMBER',
       default: '1000',
-      help: 'Requests per minute for API keys without their own limit; 0 for no limit. For keys with the role evaluate only if you set it.',
+      help: 'Requests per minute for API keys without their own limit; 0 for no limit. Applies to evaluate keys only if you set it.',
     },
     'a whole number from 0 to 10000000',
     (text) => readWhole(text, 10_000_000),
@@ -237,7 +241,7 @@ export const settings = {
   ),
   /** Otherwise the owner of a webhook could send requests to servers that only the node reaches. */
   hooksPrivate: setting(
-    { default: 'false', help: 'Allow webhooks to send to this machine and private networks.' },
+    { default: 'false', help: 'Allow webhooks to localhost and private networks.' },
     'true or false',
     readSwitch,
   ),
@@ -247,20 +251,20 @@ export const settings = {
     (text) => text,
   ),
   /** Not marked as a secret: the value is only the name of the file. */
-  tlsKey: setting({ value: 'FILE', help: 'Private key of --tls-cert (PEM).' }, 'a file', (text) => text),
+  tlsKey: setting({ value: 'FILE', help: 'Private key for --tls-cert (PEM).' }, 'a file', (text) => text),
   /** Any origin by default, because evaluations require an API key unless the node is open. */
   corsOrigins: setting(
     {
       value: 'ORIGIN,...',
       default: '*',
-      help: 'Origins of browser apps that may evaluate; * for any, off for none.',
+      help: 'Origins that may evaluate flags from a browser (CORS); * for any, off for none.',
     },
     'off, *, or origins separated by commas, like https://shop.example,http://localhost:3000',
     readOrigins,
   ),
   /** Appears in logs, `/mesh` and `members`. */
   name: setting(
-    { value: 'NAME', otherwise: 'the host name', help: 'Name of the node in logs and lists.' },
+    { value: 'NAME', otherwise: 'the host name', help: 'Node name, shown in logs and member lists.' },
     `1 to ${nameCharactersMax} characters in one line`,
     (text) => readName(text === '' ? hostname().slice(0, nameCharactersMax) : text),
   ),
@@ -272,7 +276,7 @@ export const settings = {
     {
       value: 'MS',
       default: '0',
-      help: 'Time to answer requests after SIGTERM, until load balancers stop sending. The container sets 3000.',
+      help: 'How long to keep serving after SIGTERM, so that load balancers can drain the node. The container sets 3000.',
     },
     'a whole number from 0 to 600000',
     (text) => readWhole(text, 600_000),
@@ -285,7 +289,7 @@ export const settings = {
     {
       value: 'MS',
       default: '6000',
-      help: 'Maximum time to give the last writes to another node before stopping. Increase it for slow links.',
+      help: 'How long a node that is shutting down waits for a peer to store its last writes. Increase it for slow links.',
     },
     'a whole number from 0 to 600000',
     (text) => readWhole(text, 600_000),
@@ -298,7 +302,7 @@ export const settings = {
     {
       value: 'SECONDS',
       default: '72',
-      help: 'Time until an idle connection closes. Set more than in the load balancer in front: 620 for Google Cloud.',
+      help: "Idle connection timeout. Set it higher than your load balancer's: 620 for Google Cloud.",
     },
     'a whole number from 5 to 86400',
     (text) => atLeast(5, readWhole(text, 86_400)),
@@ -308,7 +312,7 @@ export const settings = {
     {
       value: 'NUMBER',
       default: '1',
-      help: 'Threads that answer evaluations; auto is one per core. The container sets auto.',
+      help: 'Number of evaluation threads; auto starts one per core. The container sets auto.',
     },
     'auto, or a whole number from 1 to 64',
     readWorkers,

@@ -7,7 +7,7 @@ const urlWanted = 'a URL that begins with https://, or http:// on this machine'
 /** Sign-in of people with OpenID Connect, and tokens of CI jobs. Set all of them the same on every node. */
 export const signInSettings = {
   signInIssuer: setting(
-    { value: 'URL', help: 'Identity provider (OpenID Connect) with which people sign in.' },
+    { value: 'URL', help: 'OpenID Connect provider that people sign in with.' },
     urlWanted,
     readSecureUrl,
   ),
@@ -17,7 +17,7 @@ export const signInSettings = {
     (text) => (text.length > 40 ? null : text.trim()),
   ),
   signInClient: setting(
-    { value: 'ID', help: 'Client id of this mesh at the provider.' },
+    { value: 'ID', help: 'Client ID that you registered with the provider.' },
     'a client id',
     (text) => text,
   ),
@@ -28,7 +28,7 @@ export const signInSettings = {
   ),
   /** The provider accepts a single URL, so people from all nodes return to this one. */
   signInUrl: setting(
-    { value: 'URL', help: 'Where browsers reach the dashboard; allow it at the provider, with a slash at the end.' },
+    { value: 'URL', help: 'Dashboard URL. Register it with the provider as a redirect URL, with a trailing slash.' },
     urlWanted,
     readSecureUrl,
   ),
@@ -37,7 +37,7 @@ export const signInSettings = {
     {
       value: 'SCOPES',
       default: 'openid profile email',
-      help: 'What to ask the provider for. Some need groups or offline_access too.',
+      help: 'Scopes to request. Some providers also need groups or offline_access.',
     },
     'names separated by blanks, with openid',
     (text) => (text.split(' ').includes('openid') && /^[\x21-\x7e ]+$/.test(text) ? text : null),
@@ -54,7 +54,7 @@ export const signInSettings = {
   jobIssuers: setting(
     {
       value: 'URL,...',
-      help: 'Issuers whose tokens CI jobs can use as API key; the audience of the tokens is --sign-in-url.',
+      help: "Issuers whose tokens CI jobs can use as an API key. The tokens' audience must be --sign-in-url.",
     },
     'URLs separated by commas, like https://token.actions.githubusercontent.com',
     (text) => {

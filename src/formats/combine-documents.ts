@@ -54,7 +54,7 @@ export function combineDocuments(documents: readonly unknown[]): unknown {
   const formats = new Set(present.map(detectFormat))
   const [format] = formats
   if (formats.size > 1 || format === 'unleash' || format === 'launchdarkly')
-    throw new Error(`it has ${present.length} documents that are no single one: import one at a time`)
+    throw new Error(`it has ${present.length} separate documents: import one at a time`)
   if (format === 'flagd') {
     const specs = present.map((document) => flagdForm(document).document as Record<string, unknown>)
     return {

@@ -86,7 +86,7 @@ export function checkKnowsKeys(request: FastifyRequest, node: NodeView, root: st
 }
 
 function unconfirmed(problem: string): FlagsError {
-  const message = `${problem}, and one of its seeds does not answer. Ask another node. If the mesh is new, start with --new-mesh.`
+  const message = `${problem}, and one of its seeds does not answer. Ask another node. If the cluster is new, start with --new-mesh.`
   return new FlagsError('NOT_READY', message, { retryAfterSeconds: 1 })
 }
 

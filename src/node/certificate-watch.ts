@@ -77,5 +77,5 @@ function hintOf({ file, fromMs, untilMs }: Certificate, nowMs: number): string |
     return `clients reject the certificate ${file} until ${at(fromMs)}: check the clock, or replace it`
   if (nowMs > untilMs) return `clients reject the certificate ${file}, which expired at ${at(untilMs)}: replace it`
   if (untilMs - nowMs > warnBeforeMs) return null
-  return `the certificate ${file} expires at ${at(untilMs)}: replace it, unless a program renews it before`
+  return `the certificate ${file} expires at ${at(untilMs)}: replace it, unless it renews automatically`
 }

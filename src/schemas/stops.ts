@@ -8,7 +8,7 @@ export const listedStop = () =>
     action: z
       .enum(stopActions)
       .describe('off: turned the flag off. back: set its rollout to 0 %. pause: ended its schedule'),
-    held: z.boolean().describe('True for an emergency, which only a write that asks to turn this flag on ends'),
+    held: z.boolean().describe('True for the kill switch, which holds until a write explicitly turns the flag on'),
     at: z.string().meta({ format: 'date-time' }),
     version: z.string().describe('The write in the history of the flag'),
     by: z.string().optional(),

@@ -99,9 +99,9 @@ function warningOf(
   const isConflict = failing.every((sdks) => sdks.algorithms.some((one) => isServed(sdks, one)))
   const advice =
     algorithm !== undefined
-      ? `To fix this, use the algorithm "${algorithm}", which assigns users again. ${settingAdvice(flag, first)}`
+      ? `To fix this, use the algorithm "${algorithm}", which rebuckets users. ${settingAdvice(flag, first)}`
       : isConflict
-        ? `No algorithm for percentages serves the SDKs of ${serversOf(connected)} together.`
+        ? `No bucketing algorithm works for the ${serversOf(connected)} SDKs at once.`
         : `The reason: ${first.reasonAgainst(isOn, result)}.`
   // Responses omit the warnings that a flag already had, so this one must differ when it takes effect.
   const isOnNow = (one: FlagDefinition) => servedIn(one, environment, nodeTime.wallMs()).enabled
@@ -111,7 +111,7 @@ function warningOf(
 }
 
 function lossText(sdks: readonly Sdks[], flags: string, environment: string): string {
-  return `Services with the SDKs of ${serversOf(sdks)} will not receive ${flags} in ${environment}, and will use the default in their code.`
+  return `Services that use ${serversOf(sdks)} SDKs will not receive ${flags} in ${environment}, and will use the default in their code.`
 }
 
 function settingAdvice({ namespace }: FlagDefinition, { algorithms: [algorithm] }: Sdks): string {

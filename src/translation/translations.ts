@@ -25,7 +25,7 @@ export function createTranslations(
       .filter(isInView)
       .map(({ namespace, environment, flags }) => {
         const place = namespace === 'default' ? environment : `${environment} of the namespace ${namespace}`
-        return `SDKs of ${cache.server} in ${place} do not receive the ${flags} largest flags, because all flags together are too large: update the SDKs, or shorten the lists of users`
+        return `${cache.server} SDKs in ${place} do not receive the ${flags} largest flags, because all flags together are too large: update the SDKs, or shorten the lists of users`
       })
   return {
     formats: formats.toSorted((a, b) => (a.name < b.name ? -1 : 1)),

@@ -76,7 +76,7 @@ test('a saved audit log stays verifiable, alone or with those before and after i
   expect(await run('audit', 'verify', cut as string, year as string)).toMatchObject({ code: 1 })
   expect(await run('audit', 'verify', '/dev/null')).toMatchObject({
     code: 1,
-    err: expect.stringContaining('no entries'),
+    err: expect.stringContaining('no audit log entries'),
   })
   expect(await run('audit', 'verify', join(folder, 'none'))).toMatchObject({ code: 1 })
 })
@@ -107,7 +107,7 @@ test('a log that was saved by an earlier release is accepted, with a warning tha
   const saved = await fetch(`${url}/audit/export`, { headers: { 'x-api-key': adminKey } })
   writeFileSync(file, (await saved.text()).replace(/^\{\s+/gm, '{').replace(/[ \t]+\}$/gm, '}'))
   const verified = await run('audit', 'verify', file)
-  expect(verified).toMatchObject({ code: 0, err: expect.stringContaining('it can lack later entries') })
+  expect(verified).toMatchObject({ code: 0, err: expect.stringContaining('later entries may be missing') })
 })
 
 test('audit, history and rollback show and undo a change', async () => {

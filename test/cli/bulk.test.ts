@@ -152,7 +152,10 @@ test('on and off with a time become steps of the schedule', async () => {
     ['rollout', 'a', '10'],
   ]) {
     for (const at of ['noon', '2099-01-01', '2099-01-01 10:00', ''])
-      expect(await run(...verb, '--at', at)).toMatchObject({ code: 2, err: expect.stringContaining('time and zone') })
+      expect(await run(...verb, '--at', at)).toMatchObject({
+        code: 2,
+        err: expect.stringContaining('timestamp with a time zone'),
+      })
     const past = await run(...verb, '--at', '2020-01-01T00:00:00Z')
     expect(past).toMatchObject({ code: 2, err: expect.stringContaining('in the past') })
   }

@@ -143,7 +143,10 @@ test('hours serves the off variation outside a recurring time', async () => {
     rules: [{ if: { not: { during: { days: ['fri', 'sat', 'sun', 'mon'] } } } }, {}],
   })
   for (const wrong of [['9-17'], ['--days', 'mo'], ['--days', 'mon-tue-wed']])
-    expect(await run('hours', 'f', ...wrong)).toMatchObject({ code: 2, err: expect.stringContaining('are like') })
+    expect(await run('hours', 'f', ...wrong)).toMatchObject({
+      code: 2,
+      err: expect.stringContaining('Expected days like'),
+    })
   expect((await run('hours', 'f')).code).toBe(2)
   await run('hours', 'f', '--always')
   expect(await flag('f')).toMatchObject({ rules: [{ id: 'pro' }] })
@@ -365,7 +368,7 @@ test('list --for shows which flags the SDKs of another server do not receive, an
   await run('delete', 'split')
   await run('create', 'shared', '--on')
   await run('rollout', 'shared', '10', '--algorithm', 'flagd')
-  expect((await run('list', '--for', 'flagd')).out).toBe('Clients of flagd receive all flags.\n')
+  expect((await run('list', '--for', 'flagd')).out).toBe('flagd clients receive all flags.\n')
 })
 
 test('contradictory and misspelled arguments are errors that name the argument', async () => {

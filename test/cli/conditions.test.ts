@@ -73,9 +73,7 @@ test('a rule for the attribute user_id warns that targetingKey is the user', asy
   await run('create', 'f', '--on')
   const add = async (condition: string) =>
     (await run('rule', 'add', 'f', '--if', condition, '--serve', 'on', '--only')).err
-  expect(await add('user_id eq ann')).toBe(
-    'warning: user_id is an attribute. The user of an evaluation is targetingKey\n',
-  )
+  expect(await add('user_id eq ann')).toBe('warning: user_id is an attribute. To match the user, use targetingKey\n')
   expect(await add('targetingKey eq ann')).toBe('')
 })
 
@@ -105,8 +103,8 @@ test.each([
 })
 
 test.each([
-  ['city in Rock and roll in Ulm', ['Rock and roll in Ulm'], 'Enclose each condition in quotes of its own'],
-  ['country in DE && segment beta', ['DE && segment beta'], 'Enclose each condition in quotes of its own'],
+  ['city in Rock and roll in Ulm', ['Rock and roll in Ulm'], 'Quote each condition separately'],
+  ['country in DE && segment beta', ['DE && segment beta'], 'Quote each condition separately'],
   ['country = DE OR plan = pro', ['DE OR plan = pro'], 'Add a rule for each condition'],
   ['tier eq 1,2', [1, 2], 'the value of tier eq must be written as 1.2, or as 1, 2 for two values'],
 ])('%j has a warning, because it can have another meaning', async (text, values, advice) => {
@@ -155,7 +153,7 @@ test.each([
 
 test.each([
   [['a={x:1}', 'b={}'], { type: 'json', variations: { a: '{x:1}', b: {} } }, 'a is the text {x:1}, which is not JSON'],
-  [['a={x:1}', 'b=c'], { type: 'string', variations: { a: '{x:1}', b: 'c' } }, '{x:1} is a text, not JSON'],
+  [['a={x:1}', 'b=c'], { type: 'string', variations: { a: '{x:1}', b: 'c' } }, '{x:1} is a string, not JSON'],
   [['a=0,5', 'b=1'], { type: 'string', variations: { a: '0,5', b: '1' } }, 'For numbers, add --type number'],
   [['a=TRUE', 'b=FALSE'], { type: 'string', variations: { a: 'TRUE', b: 'FALSE' } }, 'add --type boolean'],
   [['a=1', 'a=2'], { type: 'number', variations: { a: 2 } }, 'a has several values. The last one counts'],

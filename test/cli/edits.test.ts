@@ -10,7 +10,7 @@ test('on, off and rollout name the schedule that they end', async () => {
   await run('create', 'f', '--on')
   await run('create', 'g')
   for (const at of [first, second]) await run('off', 'f', '-e', 'qa', '--at', at)
-  const ended = (key: string, at: string) => `This ended the schedule of ${key}, whose next step was at ${at}.`
+  const ended = (key: string, at: string) => `This canceled the schedule for ${key}, whose next step was at ${at}.`
   expect((await run('on', 'f', 'g', '-e', 'qa')).out).toBe(
     `f, g are on in qa. ${ended('f', first)}\nf in qa: On for everyone\ng in qa: On for everyone\n`,
   )

@@ -120,7 +120,7 @@ test('the SDKs of LaunchDarkly keep the percentages of a former key, and a renam
   const { run, call } = await createMesh('create f --on', 'rollout f 30 --algorithm launchdarkly')
   const sent = async () => (await call('GET', '/ld/sdk/latest-all')).json as { flags: { f: Record<string, unknown> } }
   const { fallthrough, salt } = (await sent()).flags.f
-  expect((await run('rename f g')).err).toContain('LaunchDarkly will not receive g')
+  expect((await run('rename f g')).err).toContain('LaunchDarkly SDKs will not receive g')
   expect((await sent()).flags.f).toMatchObject({ fallthrough, salt })
   await run('rollout g 60')
   expect(JSON.stringify((await sent()).flags.f)).toContain('60000')

@@ -93,10 +93,7 @@ test('import --from a node of Flags warns that the format of Unleash lacks types
   const { run, urls } = await createMeshToAsk()
   await run('create', 'f', '--on')
   const { code, err } = await run('import', '--from', urls[0] ?? '', '--token', adminKey, '-n', 'copied')
-  expect([code, err]).toEqual([
-    0,
-    expect.stringContaining('is a node of Flags, whose answers in the format of Unleash'),
-  ])
+  expect([code, err]).toEqual([0, expect.stringContaining('is a Flags node, and its Unleash format')])
   expect((await run('get', 'f', '-n', 'copied')).code).toBe(0)
 })
 
@@ -144,14 +141,14 @@ test('a large import writes nothing if the node would reject a later part', asyn
 test('a large import that is interrupted says what the mesh has, and how to continue or return', async () => {
   const { code, err, written } = await importLarge((isDryRun, flags) => !isDryRun && flags === 1)
   expect([code, written]).toEqual([1, [20_000]])
-  expect(err).toContain('It takes 2, each of which writes all or nothing.')
+  expect(err).toContain('it is split into 2 atomic imports.')
   expect(err).toContain('Import 1 of 2 is complete. To undo it: flags-mesh undo version-1')
-  expect(err).toContain('The mesh has 20000 of the 20001 flags and segments.')
+  expect(err).toContain('The cluster has 20000 of the 20001 flags and segments.')
   expect(err).toContain('The next import failed, and the earlier ones remain.')
 })
 
 test('the dry run of a large import counts each flag once, and says that it takes several writes', async () => {
   const { code, out, err, written } = await importLarge(() => false, '--dry-run', '--json')
-  expect(err).toContain('It takes 2, each of which writes all or nothing.')
+  expect(err).toContain('it is split into 2 atomic imports.')
   expect([code, written, JSON.parse(out)]).toMatchObject([0, [], { flags: { created: 20_001 } }])
 })

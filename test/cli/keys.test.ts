@@ -83,7 +83,10 @@ test('people are warned when they remove the rights that make them administrator
   const { terminal, output } = recordingTerminal()
   const confirm = async () => false
   expect(await runCli(['people', 'remove', id], own, async () => undefined, { ...terminal, confirm })).toBe(0)
-  expect(output).toEqual({ out: `Removed ${id}.\n`, err: expect.stringContaining('you are no administrator') })
+  expect(output).toEqual({
+    out: `Removed ${id}.\n`,
+    err: expect.stringContaining('you are no longer an administrator'),
+  })
 })
 
 test('a key takes its secret from a file, without the end of the line', async () => {

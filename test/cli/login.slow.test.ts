@@ -19,7 +19,7 @@ function loginWith(key: string, env: NodeJS.ProcessEnv, ...argv: readonly string
 test('login prefers a key from standard input over FLAGS_API_KEY, which an administrator has in the shell', async () => {
   const { env, url, as } = await createNodeToAsk()
   const login = (key: string) => loginWith(key, env, url)
-  expect(await login('')).toContain('role admin. The API key is that of FLAGS_API_KEY.')
+  expect(await login('')).toContain('role admin. Using the API key from FLAGS_API_KEY.')
   const { secret } = (await as(adminKey, 'POST', '/keys', { name: 'agent', role: 'write' })).json as {
     secret: string
   }
@@ -79,7 +79,7 @@ test('with FLAGS_API_KEY, login leaves the input of a script to the script', asy
 test('login ignores its own input if that is no key, but fails for a wrong key', async () => {
   const { shell } = await createShell()
   for (const input of ['echo y', 'yes'])
-    expect((await shell(`${input} | flags-mesh login $FLAGS_URL`)).out).toContain('that of FLAGS_API_KEY')
+    expect((await shell(`${input} | flags-mesh login $FLAGS_URL`)).out).toContain('key from FLAGS_API_KEY')
   expect(await shell('echo flags_0_revoked | flags-mesh login $FLAGS_URL')).toMatchObject({ code: 1, out: '' })
 })
 

@@ -16,6 +16,6 @@ test('forget removes dead nodes by id, name or address', async () => {
     expect(await runCli(['forget', named], env, async () => undefined, terminal)).toBe(0)
     const deletions = node.heard.slice(before).filter(({ method }) => method === 'DELETE')
     expect(deletions.map(({ url }) => url?.split('/').at(-1))).toEqual(removed)
-    expect(output.out).toBe(`Removed ${named} from the mesh.\n`)
+    expect(output.out).toBe(`Removed ${named} from the cluster.\n`)
   }
 })

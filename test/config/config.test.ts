@@ -132,7 +132,7 @@ test.each([
   [['-p', '1'], 'There is no option -p'],
   [['--no-insecure'], 'There is no option --no-insecure'],
   [['--port'], '--port wants a value'],
-  [['stray'], 'no place for the argument stray'],
+  [['stray'], 'Unexpected argument stray'],
   [['--port', '65536'], "--port must be a whole number from 0 to 65535, not '65536'"],
   [['--port', '80.5'], "not '80.5'"],
   [['--port', ''], "--port must be a whole number from 0 to 65535, not ''"],
@@ -191,7 +191,7 @@ test.each([`"${adminKey}`, `${adminKey}'`, `'${adminKey}"`])(
 test('a name that no namespace can have is a mistake', () => {
   const { serverNamespaces, mistakes } = readConfig(['--server-namespaces', 'billing shop,ops'], {})
   expect(serverNamespaces).toContain('ops')
-  expect(mistakes).toEqual([expect.stringContaining("'billing shop', which is no namespace")])
+  expect(mistakes).toEqual([expect.stringContaining("'billing shop', which is not a valid namespace")])
 })
 
 test('a directory with the quotes or the comment of an env file in its name is named, because it can have the data', () => {
@@ -258,7 +258,7 @@ test.each([
 
 test('an admin key that can be guessed is rejected without showing it', () => {
   const complaint = complaintOf([], { FLAGS_ADMIN_KEY: 'hunter2' })
-  expect(complaint).toContain('FLAGS_ADMIN_KEY must be at least 16 characters')
+  expect(complaint).toContain('FLAGS_ADMIN_KEY must be at least 16 ASCII characters')
   expect(complaint).not.toContain('hunter2')
 })
 
@@ -277,8 +277,8 @@ test('a certificate and its key go together, and are tried before the node start
   const tlsOf = (cert: string, key: string) => ['--tls-cert', cert, '--tls-key', key]
   const [certFile, keyFile] = [fixture('first.cert'), fixture('first.key')]
   expect(readConfig(tlsOf(certFile, keyFile), {}).tls).toEqual({ certFile, keyFile })
-  expect(complaintOf(['--tls-cert', certFile])).toContain('go together')
-  expect(complaintOf(['--tls-key', keyFile])).toContain('go together')
+  expect(complaintOf(['--tls-cert', certFile])).toContain('Set both')
+  expect(complaintOf(['--tls-key', keyFile])).toContain('Set both')
   expect(complaintOf(tlsOf(certFile, fixture('second.key')))).toContain('cannot be used together')
   expect(complaintOf(tlsOf('/nowhere/cert.pem', keyFile))).toContain('/nowhere/cert.pem')
 })

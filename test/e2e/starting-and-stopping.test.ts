@@ -54,7 +54,7 @@ const logging = await startNode(
 )
 
 test('the service link of Kubernetes for a service that is called flags is ignored, and named', async () => {
-  const reason = expect.stringContaining('FLAGS_PORT is a service link of Kubernetes')
+  const reason = expect.stringContaining('FLAGS_PORT is a Kubernetes service link')
   expect(await saying(logging, 'service link')).toMatchObject({ level: 'warn', reason })
 })
 

@@ -71,7 +71,7 @@ test.each<[VendorFormat, what: string, body: unknown, code: string, fault: strin
       flags: { f: { state: 'ENABLED', variants: {}, targeting: { $ref: 'e' } } },
     },
     'INVALID',
-    '$evaluators.e["!"] names the evaluator "e", from which evaluators lead on in a circle',
+    '$evaluators.e["!"] names the evaluator "e", whose evaluators are circular',
   ],
   [
     'flagd',
@@ -122,7 +122,7 @@ test('evaluators that double each other, or go on and on, cannot fill the memory
     'INVALID',
     expect.stringContaining('becomes too large'),
   ])
-  expect(rejected(50_000, going, {})).toEqual(['INVALID', expect.stringContaining('in a circle or too far')])
+  expect(rejected(50_000, going, {})).toEqual(['INVALID', expect.stringContaining('circular or nested too deeply')])
 })
 
 test('any input is accepted, or rejected with a code', () => {

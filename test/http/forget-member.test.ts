@@ -18,6 +18,6 @@ test('DELETE /mesh/members removes dead members, and explains why others stay', 
   })
   expect(await send('DELETE', '/mesh/members/bb')).toMatchObject({
     status: 422,
-    json: { detail: expect.stringContaining('has already left the mesh') },
+    json: { detail: expect.stringContaining('has already left the cluster') },
   })
 })

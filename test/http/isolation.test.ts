@@ -75,7 +75,7 @@ test('an export of such a node warns that it can lack changes, because it can be
   const warning = async () => (await send('GET', '/export')).headers['flags-warning']
   expect(await warning()).toBeUndefined()
   node.isolated = true
-  expect(await warning()).toContain('can lack changes of other nodes')
+  expect(await warning()).toContain('may be missing changes')
 })
 
 test('an export of a misspelled namespace warns that it is empty, because it can replace a backup', async () => {

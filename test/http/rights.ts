@@ -102,7 +102,7 @@ const launchDarklyClients = {
 
 export const rights: readonly Right[] = [
   {
-    what: 'See the health of a node, the documentation and the dashboard',
+    what: 'See node health, the API documentation and the dashboard',
     allowed: kinds,
     requests: {
       'GET /': none,
@@ -145,7 +145,7 @@ export const rights: readonly Right[] = [
     requests: { 'POST /login': none },
   },
   {
-    what: 'Learn when flags change',
+    what: 'Get notified when flags change',
     allowed: from('stream token'),
     requests: { 'GET /ofrep/v1/stream': none, 'GET /stream': inForce },
   },
@@ -179,7 +179,7 @@ export const rights: readonly Right[] = [
     requests: { 'GET /openfeature/v0/manifest': ['descriptions'], 'GET /ruleset': inForce },
   },
   {
-    what: 'Read the rules in the format of another server',
+    what: 'Read the rules in a third-party format',
     allowed: from('evaluate'),
     requests: {
       'GET /api/client/delta': ['user ids', 'descriptions'],
@@ -248,7 +248,7 @@ export const rights: readonly Right[] = [
     requests: { 'GET /reports/stale': ['other namespaces'] },
   },
   {
-    what: 'Read what covers the whole node',
+    what: 'Read node-wide data',
     allowed: from('read', []),
     requests: { 'GET /audit/verify': none, 'GET /metrics': ['other namespaces'] },
   },
@@ -267,7 +267,7 @@ export const rights: readonly Right[] = [
     },
   },
   {
-    what: 'Change settings of all environments',
+    what: 'Change settings shared by all environments',
     allowed: from('write', ['one namespace']),
     requests: {
       'DELETE /environments/:environment': none,
@@ -306,7 +306,7 @@ export const rights: readonly Right[] = [
     requests: { 'DELETE /keys/:id': none, 'GET /keys': ['authors', 'other namespaces'], 'POST /keys': none },
   },
   {
-    what: 'Manage the rights of people and CI jobs, and end sessions',
+    what: 'Manage grants for people and CI jobs, and end sessions',
     allowed: from('admin', []),
     requests: {
       'DELETE /grants/:id': none,
@@ -317,12 +317,12 @@ export const rights: readonly Right[] = [
     },
   },
   {
-    what: 'Remove dead nodes from the mesh',
+    what: 'Remove dead nodes from the cluster',
     allowed: from('admin', []),
     requests: { 'DELETE /mesh/members/:id': none },
   },
   {
-    what: 'Save the audit log, manage webhooks, protected and frozen environments, and patterns for keys',
+    what: 'Save the audit log, manage webhooks, protected and frozen environments, and key patterns',
     allowed: from('admin', []),
     requests: {
       'DELETE /hooks/:id': none,

@@ -290,7 +290,7 @@ test('a directory of another mesh is rejected with a solution, and one without a
   const other = new SqliteStore(directory, 'there', thread)
   await expect(other.load()).rejects.toMatchObject({
     code: 'STORAGE_UNAVAILABLE',
-    message: expect.stringMatching(/belongs to the mesh 'here'.* 'there'\. Use --cluster here or another/),
+    message: expect.stringMatching(/belongs to the cluster 'here'.* 'there'\. Use --cluster here or another/),
   })
   await other.close()
   const again = new SqliteStore(directory, 'here', thread)

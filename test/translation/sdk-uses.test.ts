@@ -36,7 +36,7 @@ test.each(fetches)(
     await node.send('POST', '/flags', { key: 'search' })
     const [warning, ...others] = await warningsOf(rollout('search', 20))
     expect(others).toEqual([])
-    expect(warning).toMatch(`fallthrough Services with the SDKs of ${server} will not receive search in default`)
+    expect(warning).toMatch(`fallthrough Services that use ${server} SDKs will not receive search in default`)
     expect(warning).toContain(`use the algorithm "${algorithm}"`)
     const draft = { key: 'checkout', patch: { description: 'x' }, contexts: [] }
     expect(await warningsOf(['POST', '/whatif', draft])).toHaveLength(1)
@@ -64,7 +64,7 @@ test('two kinds of SDKs cause one warning, which recommends no algorithm that br
   const { send } = await createNewTestbed()
   await send('POST', '/flags', { key: 'pay', enabled: true })
   for (const path of ['/api/client/features', '/ld/sdk/latest-all']) await send('GET', path)
-  const message = expect.stringMatching(/No algorithm for percentages serves the SDKs of Unleash and LaunchDarkly/)
+  const message = expect.stringMatching(/No bucketing algorithm works for the Unleash and LaunchDarkly SDKs/)
   const warnings = [{ code: 'SDK_UNSUPPORTED', path: 'fallthrough', message }]
   expect((await send('POST', '/flags/pay/rollout', { percentage: 20 })).json).toHaveProperty('warnings', warnings)
   const forOne = await send('PATCH', '/flags/pay', { fallthrough: { rollout: { algorithm: 'launchdarkly' } } })
@@ -91,14 +91,14 @@ test.each([
   const { json } = await send('POST', `/flags/pay/rollout?namespace=${namespace}&environment=staging`, {
     percentage: 20,
   })
-  expect(JSON.stringify(json)).toContain('SDKs of LaunchDarkly will not receive pay in staging')
+  expect(JSON.stringify(json)).toContain('LaunchDarkly SDKs will not receive pay in staging')
 })
 
 test('beyond 20 unknown environments, SDKs count for the settings that they receive', async () => {
   const { send } = await createNewTestbed()
   await send('POST', '/flags', { key: 'pay', enabled: true })
   for (let i = 0; i < 30; i++) await send('GET', `/ld/sdk/latest-all?environment=pr-${i}`)
-  const message = expect.stringContaining('SDKs of LaunchDarkly will not receive pay in default')
+  const message = expect.stringContaining('LaunchDarkly SDKs will not receive pay in default')
   expect((await send('POST', '/flags/pay/rollout', { percentage: 20 })).json).toMatchObject({
     warnings: [...Array(20).fill({}), { message }],
   })
@@ -109,7 +109,7 @@ test('the write that removes the last settings of an environment warns if its SD
   await send('POST', '/flags', { key: 'pay', rolloutPercentage: 20, environments: { staging: { enabled: false } } })
   await send('GET', '/ld/sdk/latest-all?environment=staging')
   const { json } = await send('PATCH', '/flags/pay', { environments: null })
-  expect(JSON.stringify(json)).toContain('SDKs of LaunchDarkly will not receive pay in staging')
+  expect(JSON.stringify(json)).toContain('LaunchDarkly SDKs will not receive pay in staging')
 })
 
 test('an environment that exists by now leaves its place to another unknown one', async () => {
@@ -128,7 +128,7 @@ test('a key for `default` gets one warning for SDKs that inherit its settings, w
   await as(adminKey, 'POST', '/flags', { key: 'pay', enabled: true })
   for (const name of ['pr-1', 'pr-2']) await as(adminKey, 'GET', `/ld/sdk/latest-all?environment=${name}`)
   const key = await makeKey({ role: 'write', environments: ['default'] })
-  const message = expect.stringContaining('the SDKs of LaunchDarkly will not receive pay in default')
+  const message = expect.stringContaining('LaunchDarkly SDKs will not receive pay in default')
   expect((await as(key, 'POST', '/flags/pay/rollout', { percentage: 20 })).json).toMatchObject({
     warnings: [{ code: 'SDK_UNSUPPORTED', message }],
   })

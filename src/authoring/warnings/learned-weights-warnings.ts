@@ -15,7 +15,7 @@ export function learnedWeightsWarnings(flag: FlagDefinition, stored: FlagDefinit
   })
   const warn = (message: string): readonly Warning[] => [{ code: 'WEIGHTS_LEARNED', path: '', message }]
   if (replaced.some(({ bandit }) => bandit))
-    return warn('keeps the weights of its bandit, because those in a file are only the first ones')
+    return warn('keeps the weights that its bandit has learned, because a file only sets the starting weights')
   return replaced.some(({ waitingSteps }) => waitingSteps)
     ? warn('keeps the progress of its release. To set a percentage in the file, remove waitingSteps')
     : []

@@ -35,7 +35,7 @@ function warningsIn(settings: EnvironmentSettings, prefix: string, nowMs: number
 function guardWarnings(serve: Serve | undefined, path: string, nowMs: number): Warning[] {
   const { guards = [], schedule, waitingSteps, release } = serve && 'rollout' in serve ? serve.rollout : {}
   if (waitingSteps || release?.suspendedAt || (schedule && !lastOf(schedule, nowMs))) return []
-  const message = 'has no effect, because no step of a schedule is left to pause. Use "off".'
+  const message = 'has no effect, because there are no scheduled steps left to pause. Use "off".'
   return guards.flatMap(({ then: action }, index) =>
     action === 'pause' ? { code: 'GUARD_WITHOUT_EFFECT', path: `${path}[${index}].then`, message } : [],
   )

@@ -3,9 +3,9 @@
  * next step.
  */
 export function likelyCause(text: string): string | undefined {
-  if (/^\s*```/.test(text)) return 'it begins with ```, the mark of code in Markdown. Remove the lines with ```'
+  if (/^\s*```/.test(text)) return 'it begins with ```, a Markdown code fence. Remove the lines with ```'
   if (/^\s*\{\\rtf/.test(text)) return 'it is RTF. Save it as plain text'
-  if (/^\s*\/[/*]/.test(text)) return 'it begins with a comment in the style of JavaScript. Remove the comment'
+  if (/^\s*\/[/*]/.test(text)) return 'it begins with a JavaScript-style comment. Remove the comment'
   const first = text.split(/\r?\n/, 100).find((line) => !/^\s*(?:#|$)/.test(line)) ?? ''
   if (/^(?:\[[\w."-]+\]\s*$|[\w."-]+ ?= ?\S)/.test(first)) return 'it looks like TOML. Save it as YAML or JSON'
   const space = /(?:^[ -]{0,20}|:)[\u00a0\u202f\u3000]/m.exec(text)

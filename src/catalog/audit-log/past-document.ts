@@ -26,7 +26,7 @@ type Changed = Record<'flag' | 'segment', Set<string>>
 export function* resourcesAt(deps: PastDocumentDeps, atMs: number, asked?: readonly string[]): Steps<Resources> {
   const sinceMs = deps.log.completeSinceMs()
   if (sinceMs > atMs) {
-    const message = `The audit log begins on ${new Date(sinceMs).toISOString()}, so it does not have the flags of an earlier time.`
+    const message = `The audit log begins on ${new Date(sinceMs).toISOString()}, so it cannot show flags from before then.`
     throw new FlagsError('NOT_FOUND', message)
   }
   const { log, ruleset } = deps

@@ -9,7 +9,7 @@ export interface Sections {
 /** Returns the flags and segments of a document. Throws MALFORMED or LIMIT_EXCEEDED. */
 export function documentSections(document: unknown): Sections {
   const example =
-    'It must be like {"flags": [...], "segments": [...]}, or a file of flagd, Unleash, GO Feature Flag or LaunchDarkly.'
+    'Expected {"flags": [...], "segments": [...]}, or a flagd, Unleash, GO Feature Flag or LaunchDarkly file.'
   if (document === undefined || document === null)
     throw new FlagsError('MALFORMED', 'The document is empty. Nothing was changed.')
   if (typeof document !== 'object' || Array.isArray(document)) {

@@ -101,7 +101,7 @@ function serveOf(flag: Flag, request: RolloutRequest, targeting: Targeting, nowM
   if (weights) return weightsServe(weights, targeting.fallthrough)
   throw invalid(
     'variation',
-    isKnown ? 'leaves open what the other users get. Set the percentage of each variation (`weights`)' : serve,
+    isKnown ? 'does not say what the other users get. Set the percentage of each variation (`weights`)' : serve,
   )
 }
 

@@ -32,7 +32,7 @@ export class DiskWaits {
 
   /** Throws STORAGE_UNAVAILABLE while a write is overdue. */
   check(): void {
-    if (this.#overdue.size > 0) throw unavailable('The disk of this node does not respond.')
+    if (this.#overdue.size > 0) throw unavailable("This node's disk is not responding.")
   }
 
   /** Resolves when the disk has the write. Rejects with WRITE_UNCONFIRMED if it is overdue. */
@@ -96,6 +96,6 @@ function unavailable(reason: string): FlagsError {
 
 function unconfirmed(): FlagsError {
   const message =
-    'The disk of this node does not respond. The write can still take effect when it does. Read the current state before you retry.'
+    "This node's disk is not responding. The write may still take effect once it recovers. Read the current state before you retry."
   return new FlagsError('WRITE_UNCONFIRMED', message, { retryAfterSeconds: 5 })
 }

@@ -26,7 +26,7 @@ export function checkPreconditions(
   if (!before) throw mismatch('does not exist.', 'If-Match requires an existing one.')
   if (ifMatch === '*' || isExpected(before.version)) return
   const apiAdvice = `Its version is ${before.version}, not that of If-Match.`
-  throw mismatch('has changed in the meantime. Read it again and repeat the change.', apiAdvice)
+  throw mismatch('has changed in the meantime. Read it again and retry.', apiAdvice)
 }
 
 /**

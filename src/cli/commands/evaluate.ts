@@ -38,17 +38,17 @@ type Result = Readonly<Record<string, unknown>> &
 export function addEvaluateCommands(program: Command, start: Start): void {
   const evaluating = (name: string, description: string) =>
     talking(program.command(name).description(description), 'namespace', 'environment')
-      .option('-u, --user <key>', 'targeting key of the user')
+      .option('-u, --user <key>', "the user's targeting key")
       .option(
         '-c, --context <json>',
-        'attributes of the user: {"country":"FR"}, or country=FR, which you can repeat',
+        'user attributes, as {"country":"FR"} or country=FR (repeatable)',
         withAttribute,
         '{}',
       )
-      .option('--at <time>', 'answer as of this time, such as 2027-01-31T10:00:00Z or -1h', absoluteTime)
+      .option('--at <time>', 'evaluate as of this time, such as 2027-01-31T10:00:00Z or -1h', absoluteTime)
 
-  evaluating('eval', 'evaluate one flag, several or all for a context')
-    .argument('[keys...]', 'keys of the flags (default: all)')
+  evaluating('eval', 'evaluate flags for a user')
+    .argument('[keys...]', 'flag keys (default: all)')
     .option('--prefix <text>', 'only keys with this prefix')
     .option('--tag <name>', 'only flags with this tag')
     .action(
@@ -62,7 +62,7 @@ export function addEvaluateCommands(program: Command, start: Start): void {
         const query = { namespace, environment, at }
         const response = (await api.request({ method: 'POST', path: '/evaluate', query, body })) as Result
         if (response.reason === 'DEFAULT' && !('targetingKey' in context))
-          warn('without --user, percentages and rules for single users do not apply')
+          warn('without --user, percentages and individual targets do not apply')
         const evaluated = await evaluatedEnvironment(session)
         await print(response, () => formatTable(rowsOf({ ...response, environment: evaluated })))
         if (evaluated === defaultEnvironment && (await readDeclaredEnvironments(session)).length > 0) {
@@ -77,9 +77,9 @@ export function addEvaluateCommands(program: Command, start: Start): void {
       }),
     )
 
-  const why = evaluating('why', 'explain step by step why a context gets its variation')
+  const why = evaluating('why', 'explain step by step why a user gets a variation')
   why
-    .argument('<key>', 'key of the flag')
+    .argument('<key>', 'flag key')
     .option('--all', 'show every condition, not only the first that fails')
     .action(
       start(async (session, key: string, options: EvaluateOptions & { readonly all?: boolean }) => {

@@ -24,7 +24,7 @@ export function addInitCommand(program: Command, start: Start): void {
   const init = program
     .command('init')
     .argument('<environments...>', 'such as staging production')
-    .description('declare the environments of all namespaces; changes of flags must then name one')
+    .description('declare environments for all namespaces; from then on, flag changes must specify one')
     .option('--extend-protections', 'extend protections that cover only some namespaces to all of them')
     .option('--dry-run', 'show the plan without changing anything')
     .option('--yes', 'skip the confirmation')
@@ -82,7 +82,7 @@ async function readPartialProtections(api: ApiClient, plan: Report) {
 function describePlan({ environments, namespaces }: Report): string {
   const lines = environments.map(({ name, created, flags, on }) => {
     if (!created) return `  ${name}: already declared`
-    return `  ${name}: new${flags > 0 ? `; ends the inheritance of the switch for ${counted(flags, 'flag')} (${on} on)` : ''}`
+    return `  ${name}: new${flags > 0 ? `; separate on/off state for ${counted(flags, 'flag')} (${on} on)` : ''}`
   })
   const effect = 'No evaluation changes. Scripts that change flags without naming an environment will fail.'
   return `${[`Plan for ${counted(namespaces.length, 'namespace')} and all future ones:`, ...lines, effect].join('\n')}\n`

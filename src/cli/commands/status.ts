@@ -21,7 +21,9 @@ type Rows = readonly (readonly string[])[]
 export function addStatusCommand(program: Command, start: Start): void {
   const status = program
     .command('status')
-    .description('show stopped flags, running releases, proposals, last changes and nodes, for all namespaces')
+    .description(
+      'show stopped flags, running releases, proposals, recent changes and node health across all namespaces',
+    )
     .option('-n, --namespace <name>', 'only this namespace')
   talking(status).action(
     start(async ({ api, print }, { namespace }: { readonly namespace?: string }) => {

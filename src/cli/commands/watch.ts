@@ -28,7 +28,7 @@ const reconnectMs = 1_000
 
 /** `watch`: prints changes until Ctrl-C. */
 export function addWatchCommand(program: Command, start: Start): void {
-  const command = program.command('watch').description('print changes of flags and segments as they happen')
+  const command = program.command('watch').description('print flag and segment changes as they happen')
   talking(command, 'namespace').action(
     start(async (session) => {
       let last = ''

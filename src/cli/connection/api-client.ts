@@ -219,7 +219,7 @@ function tlsMistake(code: string, message: string): string | undefined {
   if (code === 'UND_ERR_SOCKET') return `${message}; does it use https:?`
   if (!/CERT|UNABLE_TO_VERIFY/.test(code)) return undefined
   // The advice of Node.js follows a semicolon, and does not apply to the command.
-  return `${message.split(';')[0]}; set NODE_EXTRA_CA_CERTS to the file of the certificate authority`
+  return `${message.split(';')[0]}; set NODE_EXTRA_CA_CERTS to the CA certificate file`
 }
 
 function causeOf(error: unknown): { readonly code: string; readonly message: string } {

@@ -59,7 +59,7 @@ export function talking(command: Command, ...scope: readonly (keyof typeof scope
   for (const [flags, description] of scope.map((name) => scopeHelp[name])) command.option(flags, description)
   return command
     .option('--url <urls>', 'URLs of nodes')
-    .option('--profile <name>', 'a mesh stored by flags-mesh login')
+    .option('--profile <name>', 'a profile saved by flags-mesh login')
     .addOption(new Option('-o, --output <form>', 'output format').choices(['table', 'json', 'yaml']))
     .option('--json', 'same as --output json')
     .addHelpText('after', precedence)
@@ -99,7 +99,7 @@ export function parseLater(given: string): string {
   const text = absoluteTime(given)
   if (!z.iso.datetime({ offset: true }).safeParse(text).success)
     throw new InvalidArgumentError(
-      'It must be a date with time and zone, such as 2027-01-31T10:00:00Z, or such as +2h.',
+      'Expected a timestamp with a time zone, such as 2027-01-31T10:00:00Z, or an offset such as +2h.',
     )
   if (Date.parse(text) > Date.now()) return text
   throw new InvalidArgumentError('It is in the past. Omit the option to change the flag immediately.')

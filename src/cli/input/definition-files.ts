@@ -155,9 +155,7 @@ function withSections(part: unknown, file: string): [Section, unknown][] {
   const sections = (['flags', 'segments'] as const).filter((section) => Array.isArray(document[section]))
   if (sections.length === 0) {
     const advice = 'other formats are for flags-mesh import'
-    throw new CommandError(
-      `${sourceName(file)} holds neither a flag, nor a segment, nor a document of them; ${advice}.`,
-    )
+    throw new CommandError(`${sourceName(file)} does not contain flags or segments; ${advice}.`)
   }
   return sections.flatMap((section) =>
     (document[section] as unknown[]).map((definition): [Section, unknown] => [section, definition]),

@@ -49,7 +49,7 @@ function isVersion(value: string | undefined): boolean {
 export function conditionOf(text: string, rules: unknown): unknown {
   if (text.trimStart().startsWith('{')) return jsonCondition(text)
   const [, attribute, typed = '', list] = /^(\S+) +(\S+)(?: (.*))?$/s.exec(text.trim()) ?? []
-  if (attribute === undefined) throw new UsageError(`A condition is like "country in DE,AT", in quotes, not ${text}.`)
+  if (attribute === undefined) throw new UsageError(`Expected a quoted condition like "country in DE,AT", not ${text}.`)
   const op = (isVersion(list) ? versionSymbols.get(typed) : undefined) ?? operatorOf(typed) ?? typed
   const meant = words.get(typed.toLowerCase()) ?? operatorNames.find((name) => areSimilar(name, typed))
   if (attribute !== 'segment' && list !== undefined && operatorOf(typed) === undefined)
@@ -74,7 +74,7 @@ export function conditionMistakes(text: string, rules: unknown): string[] {
   const comparison = { op: operatorOf(typed) ?? typed, known: comparedValues(rules, name) }
   const comma = ambiguousComma(values.join(' '), comparison)
   const found = [...severalConditions(text), ...(comma === undefined ? [] : [`the value of ${name} ${typed} ${comma}`])]
-  if (/^user(?:_?id)?$/i.test(name)) found.push(`${name} is an attribute. The user of an evaluation is targetingKey`)
+  if (/^user(?:_?id)?$/i.test(name)) found.push(`${name} is an attribute. To match the user, use targetingKey`)
   if (name === 'segment' && values.length > 0)
     found.push(`segment is an attribute here. For the users of a segment, use "segment ${values.join(' ')}"`)
   return found
@@ -85,7 +85,7 @@ function operatorOf(typed: string): string | undefined {
 }
 
 const conjunctions = new Map([
-  ['and', 'Enclose each condition in quotes of its own: --if "country in DE" "plan eq pro".'],
+  ['and', 'Quote each condition separately: --if "country in DE" "plan eq pro".'],
   ['or', 'Add a rule for each condition.'],
 ])
 

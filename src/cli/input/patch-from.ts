@@ -17,7 +17,7 @@ export function patchFrom(settings: readonly string[], type: FlagType, warn: War
   for (const setting of settings) {
     const [path, text] = splitSetting(setting) ?? []
     if (path === undefined || text === undefined)
-      throw new UsageError(`A setting is like owner=payments, not ${setting}.`)
+      throw new UsageError(`Expected a setting like owner=payments, not ${setting}.`)
     const names = path.split('.')
     const isVariation = names[0] === 'variations' && names.length === 2
     const isRemoved = text === '' || text === 'null'

@@ -11,7 +11,7 @@ export function timeOf(at: string | undefined): string {
 /** Returns a sentence about the schedule that an immediate change ends, or '' if it has no further step. */
 export function endedSchedule(key: string, steps: readonly { readonly at: string }[]): string {
   const next = steps.find(({ at }) => Date.parse(at) > Date.now())
-  return next ? ` This ended the schedule of ${key}, whose next step was at ${next.at}.` : ''
+  return next ? ` This canceled the schedule for ${key}, whose next step was at ${next.at}.` : ''
 }
 
 /** Names the environment of a protection or freeze, and its namespace unless that is `default`. */

@@ -53,7 +53,7 @@ export class AnonymousRequests implements AnonymousCounter {
       if (namespace !== flag.namespace || !view.seesEnvironment(environment)) return []
       const path = percentageByUser(flag, environment)
       if (path === undefined) return []
-      const message = `splits by user, but most requests of browsers and apps in ${environment} have none, and all get the same variation: ${adviceFor(requests)}`
+      const message = `splits by user, but most browser and mobile requests in ${environment} have none, so they all get the same variation: ${adviceFor(requests)}`
       return [{ code: 'SUBJECT_MISSING', path, message }]
     })
 
@@ -69,7 +69,7 @@ export class AnonymousRequests implements AnonymousCounter {
         })
         if (keys.length === 0) return []
         const place = namespace === 'default' ? environment : `${environment} of the namespace ${namespace}`
-        return `most requests of browsers and apps in ${place} have no user, so the percentages of ${firstNames(keys, namedMax)} give them all the same variation: ${adviceFor(requests)}`
+        return `most browser and mobile requests in ${place} have no user, so the percentages of ${firstNames(keys, namedMax)} give them all the same variation: ${adviceFor(requests)}`
       })
   }
 

@@ -55,19 +55,19 @@ export const changesTexts = {
     intact: (entries: number) => `Verified ${counted(entries, 'change')}`,
     broken: 'Verification failed: the log was modified',
     emptyHeading: 'No changes match these filters',
-    emptyText: 'The log contains the most recent changes of all nodes.',
+    emptyText: 'The log shows recent changes from all nodes.',
   },
 
   conflicts: {
-    what: 'Changes that a concurrent change overwrote',
+    what: 'Changes overwritten by a concurrent change',
     emptyHeading: 'No conflicts',
     emptyText:
-      'If users change the same setting on two disconnected nodes, the later change wins. This list shows the other one.',
+      'If people change the same setting on two disconnected nodes, the later change wins. The earlier one is listed here.',
   },
 
   /** Writes that require approval, and their entries in the audit log. */
   proposals: {
-    text: 'Users of the protected environment get it after its approval.',
+    text: 'It takes effect in the protected environment once it is approved.',
     required: (count: number) => `Changes require ${counted(count, 'approval')}`,
     serves: (state: string, environment: string) => `${environment} is ${state}`,
     propose: 'Propose change',

@@ -21,18 +21,18 @@ export const dataTexts = {
     rounded: (id: string) =>
       `"${id}" is a number that a spreadsheet rounded. Format the column as text, and copy it again.`,
     decimal: (id: string) =>
-      `"${id}" has decimals, which the id of a user usually lacks. Format the column as text, and copy it again.`,
+      `"${id}" has decimals, which is unusual for a user ID. Format the column as text, and copy it again.`,
     joined: (user: string) => `"${user}" is one user. Separate several users with commas or line breaks.`,
-    header: (name: string) => `"${name}" looks like the header of a column. Remove it if it is not a user.`,
+    header: (name: string) => `"${name}" looks like a column header. Remove it if it is not a user.`,
     conditionLabel: 'Conditions for all other users',
     noCondition: 'Without a condition, only the included users are members.',
-    allConditions: 'Other users are members if all of these conditions hold.',
+    allConditions: 'Other users are members if they match all of these conditions.',
     save: 'Save segment',
     remove: 'Delete segment',
     saved: (key: string) => `Segment ${key} saved`,
     removed: (key: string) => `Segment ${key} deleted`,
     changedMeanwhile: (name: string) =>
-      `${name} changed this segment while you were editing. The fields contain the changes of both. Review them, then save again.`,
+      `${name} changed this segment while you were editing. The form now has both sets of changes. Review them, then save again.`,
     emptyHeading: 'No segments',
     emptyText: 'A segment is a group of users that you can target in several flags.',
   },
@@ -40,7 +40,7 @@ export const dataTexts = {
   import: {
     into: (namespace: string) => `into ${namespace}`,
     environment: 'Import into',
-    fromFile: 'The environments that the file names',
+    fromFile: 'The environments in the file',
     drop: 'Drop a file here',
     formats: 'Flags, flagd, Unleash, GO Feature Flag or LaunchDarkly',
     choose: 'Choose file',

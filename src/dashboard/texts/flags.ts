@@ -52,14 +52,14 @@ export const flagsTexts = {
         : `All users will get ${variation === undefined ? 'the default value in the code' : `the variation ${variation}`}.`,
     onlyDefault: (declared: readonly string[]) =>
       `This does not affect ${listed(declared)}, only applications that use default.`,
-    holds: 'Rollouts stop. The flag stays off, also after an import or an undo, until a user turns it on.',
+    holds: 'Rollouts stop, and the flag stays off until someone turns it on, even after an import or an undo.',
     inEnvironment: 'Environment',
     reason: 'Reason (shown in the history)',
     reasonShort: 'Reason',
     go: 'Turn off',
     switchedOff: (key: string, environments: readonly string[]) => `${key} is off in ${listed(environments)}`,
     switchedOn: (key: string, environments: readonly string[]) => `${key} is on in ${listed(environments)}`,
-    scheduleEnded: (time: string) => `. This ended the schedule, whose next step was on ${time}`,
+    scheduleEnded: (time: string) => `. This canceled the schedule, whose next step was on ${time}`,
   },
 
   stops: {
@@ -80,7 +80,7 @@ export const flagsTexts = {
       count === 1 ? '1 rule or target applies first.' : `${counted(count, 'rule')} and targets apply first.`,
     evaluations: (count: number) =>
       count === 0 ? 'No evaluations in the last 24 hours.' : `${counted(count, 'evaluation')} in the last 24 hours.`,
-    partial: 'The counts are incomplete, so there can be more.',
+    partial: 'The counts are incomplete, so there may be more.',
     counting: 'Counting evaluations…',
     go: 'Turn on',
   },

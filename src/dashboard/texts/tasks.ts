@@ -15,13 +15,13 @@ export const taskTexts = {
   exportFlags: 'Export',
   exported: (file: string) => `${file} is downloaded`,
   newFlag: {
-    keySpaced: (better: string) => `URLs and code escape spaces. ${better} has none.`,
+    keySpaced: (better: string) => `Avoid spaces. Try ${better}.`,
     keyTaken: 'This flag already exists',
   },
   remove: {
     action: 'Delete',
     heading: (keys: readonly string[]) => `Delete ${named(keys)}?`,
-    text: 'Applications that still ask for it get the default value in their code. You can restore it under Deleted flags.',
+    text: 'Applications that still evaluate it will get the default value in their code. You can restore it under Deleted flags.',
     done: (keys: readonly string[]) => `Deleted ${named(keys)}`,
   },
   deleted: {
@@ -36,11 +36,11 @@ export const taskTexts = {
     many: (count: number, isCut: boolean) => `${isCut ? 'At least ' : ''}${count} changes in one step`,
     cut: (count: number) => `The list shows only ${count} of them.`,
     heading: 'Undo all of these changes?',
-    text: 'Changed flags get their earlier settings back, and created ones are deleted. Flags with newer changes stay.',
+    text: 'Changed flags get their earlier settings back, and new ones are deleted. Flags that have changed since are left alone.',
     deletes: (count: number) =>
       `This deletes ${count === 1 ? 'a flag or segment' : `${count} flags and segments`}. Undo anyway?`,
     done: 'Change undone',
-    kept: (count: number) => `${flagCount(count)} with newer changes stayed`,
+    kept: (count: number) => `Skipped ${flagCount(count)} with newer changes`,
     changedSince: (key = 'This') =>
       `${key} has newer changes to the same settings. Select a version in its history to roll back.`,
   },
@@ -48,9 +48,10 @@ export const taskTexts = {
     create: 'New environment',
     declare: 'Set up environments',
     declareNow: 'Set up',
-    firstVisit: 'Keep tests apart from production before you create flags.',
+    firstVisit: 'Separate testing from production before you create flags.',
     names: 'Environments',
-    declareHint: 'All namespaces get them. New flags are off there, and each change must name its environment.',
+    declareHint:
+      'They apply to all namespaces. New flags start out off, and every change must specify its environment.',
     inAllNamespaces: (name: string) => `${name} in all namespaces`,
     createNow: 'Create environment',
     option: 'New environment…',
@@ -61,14 +62,15 @@ export const taskTexts = {
     start: 'Start with',
     allOff: 'All flags off',
     inheriting: 'Flags that follow default, for a pull request',
-    doneInheriting: (name: string) => `Created ${name}. It stays in this list when a flag differs there.`,
+    doneInheriting: (name: string) =>
+      `Created ${name}. It stays in this list as long as a flag has its own settings there.`,
     copyOf: (name: string) => `The settings of ${name}`,
     done: (name: string) => `Created ${name}`,
     remove: (name: string) => `Delete ${name}…`,
     removeHeading: (name: string) => `Delete the environment ${name}?`,
     removeText: (switched: readonly string[], retargeted: readonly string[]) =>
       [
-        'Applications that use it then get the settings of default.',
+        'Applications that still use it will get the default settings.',
         ...(switched.length > 0 ? [`This turns ${countedKeys(switched)} on or off for them.`] : []),
         ...(retargeted.length > 0 ? [`This changes the rules or percentages of ${countedKeys(retargeted)}.`] : []),
       ].join(' '),
@@ -117,7 +119,7 @@ export const taskTexts = {
     notSaved: 'Not saved yet:',
     notChanged: 'Nothing was changed.',
     moreWarnings: (count: number) => `${counted(count, 'more warning')}`,
-    noSegment: 'enter the key of a segment',
+    noSegment: 'enter a segment key',
   },
   prerequisites: {
     add: 'Add prerequisite',

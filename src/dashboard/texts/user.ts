@@ -11,7 +11,7 @@ export const userTexts = {
     go: 'Show flags',
     count: (count: number, environment: string) => `${counted(count, 'flag')} in ${environment}`,
     changed: (count: number, to: string) =>
-      count === 0 ? `No difference to ${to}` : `${count.toLocaleString('en')} different from ${to}`,
+      count === 0 ? `No differences from ${to}` : `${count.toLocaleString('en')} different from ${to}`,
     segments: (names: readonly string[]) => `in ${names.length === 1 ? 'segment' : 'segments'} ${names.join(', ')}`,
     gets: 'Gets',
     why: 'Reason',
@@ -28,6 +28,6 @@ export const userTexts = {
       ERROR: 'Evaluation error',
     },
     emptyHeading: 'What does this customer get?',
-    emptyText: 'Enter the user key of a customer to see all of their flags, and what changed for them.',
+    emptyText: "Enter a customer's user key to see all of their flags and what has changed for them.",
   },
 } as const

@@ -31,9 +31,9 @@ interface ProtectOptions {
 export function addProtectCommand(program: Command, start: Start): void {
   const protect = program
     .command('protect')
-    .description('require approval for changes of an environment; without one, list those that do')
+    .description('require approval for changes to an environment, or list the protected environments')
     .argument('[environment]', 'such as production')
-    .option('--approvals <number>', 'people who must approve, in addition to the author (default: 1)', parseCount)
+    .option('--approvals <number>', 'number of approvers, not counting the author (default: 1)', parseCount)
     .addOption(new Option('--remove', 'allow changes without approval').conflicts('approvals'))
     .addOption(reasonOption())
   talking(protect, 'mesh').action(
@@ -49,19 +49,19 @@ export function addProtectCommand(program: Command, start: Start): void {
       const target = { path: pathOf('protections', environment), query: { namespace, reason } }
       if (remove) {
         await api.request({ method: 'DELETE', ...target })
-        return print({ removed: environment }, () => `Changes of ${environment} need no approval.\n`)
+        return print({ removed: environment }, () => `Changes to ${environment} need no approval.\n`)
       }
       const response = await api.request({ method: 'PUT', ...target, body: JSON.stringify({ approvals }) })
       const made = response as Protection
       const people = made.approvals === 1 ? 'another person' : `${made.approvals} other people`
-      await print(made, () => `Changes of ${restrictedPlace(made)} need the approval of ${people}.\n`)
+      await print(made, () => `Changes to ${restrictedPlace(made)} need approval from ${people}.\n`)
     }),
   )
 }
 
 /** `proposals list`, `show`, `approve`, `decline`, `apply` and `withdraw`. */
 export function addProposalCommands(program: Command, start: Start): void {
-  const proposals = program.command('proposals').description('changes that wait for approval')
+  const proposals = program.command('proposals').description('review changes that are waiting for approval')
 
   talking(proposals.command('list', { isDefault: true }).description('list the open proposals'), 'namespaces').action(
     start(async ({ api, print, namespace }) => {
@@ -71,7 +71,7 @@ export function addProposalCommands(program: Command, start: Start): void {
   )
 
   const withId = (name: string, description: string) =>
-    talking(proposals.command(name).description(description).argument('<id>', 'id from flags-mesh proposals list'))
+    talking(proposals.command(name).description(description).argument('<id>', 'ID from flags-mesh proposals list'))
 
   withId('show', 'show the changes and opinions').action(
     start(async ({ api, print, terminal }, id: string) => {
@@ -90,13 +90,13 @@ export function addProposalCommands(program: Command, start: Start): void {
         start(async (session, id: string, { comment }: { readonly comment?: string }) => {
           await decide(session, pathOf('proposals', id, verb), { body: JSON.stringify({ comment }) })
           if (verb === 'decline' && !comment?.trim())
-            session.warn('the author does not learn what to change. Repeat the command with --comment')
+            session.warn('the author will not know what to change. Run the command again with --comment')
         }),
       )
 
   withId('apply', 'apply an approved proposal')
-    .option('--emergency', 'apply it without approval; requires the role admin and a reason')
-    .addOption(reasonOption('reason of the emergency, stored in the history'))
+    .option('--emergency', 'apply it without approval (requires the admin role and a reason)')
+    .addOption(reasonOption('reason for bypassing approval, recorded in the history'))
     .action(
       start((session, id: string, options: { readonly emergency?: boolean; readonly reason?: string }) => {
         const emergency = options.emergency ? 'true' : undefined

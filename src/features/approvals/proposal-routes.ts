@@ -75,7 +75,7 @@ async function visible({ view, params }: FastifyRequest, { proposals }: Proposal
   const { id } = params as z.infer<typeof idParams>
   const status = await proposals.get(id)
   if (proposals.covers(view, status)) return status
-  throw new FlagsError('NOT_FOUND', `There is no open proposal "${id}" that your role allows this for.`)
+  throw new FlagsError('NOT_FOUND', `There is no open proposal "${id}" on which your role allows this action.`)
 }
 
 async function responseOf(request: FastifyRequest, deps: ProposalResponseDeps, { status, applied, warnings }: Decided) {

@@ -9,7 +9,7 @@ import type { AlgorithmList } from './routes.ts'
 export function addDefaultAlgorithmCommand(program: Command, start: Start): void {
   const command = program
     .command('default-algorithm')
-    .description('select the hash of new percentages, for the SDKs of another server; without one, list the settings')
+    .description('set the bucketing algorithm for new rollouts to suit third-party SDKs, or list the current settings')
     .addArgument(new Argument('[algorithm]', 'the server whose SDKs you use').choices(defaultAlgorithms))
     .addOption(reasonOption())
   talking(command, 'namespace').action(

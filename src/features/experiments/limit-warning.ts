@@ -9,7 +9,7 @@ export function limitWarning(samples: Pick<Samples, 'isFull'>): Warn<FlagDefinit
   return (after, _view, before) => {
     if (!mayCompare(after) || (before && mayCompare(before))) return []
     if (!samples.isFull({ variations: Object.keys(after.variations) })) return []
-    const message = `gets no data, because the mesh already compares the maximum of ${sampledVariationsMax} variations. End another experiment or rollout`
+    const message = `gets no data, because the cluster already compares the maximum of ${sampledVariationsMax} variations. End another experiment or rollout`
     return [{ code: 'COMPARISON_NOT_COUNTED', path: after.experiment ? 'experiment' : '', message }]
   }
 }

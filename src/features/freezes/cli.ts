@@ -17,9 +17,9 @@ interface FreezeOptions {
 export function addFreezeCommand(program: Command, start: Start): void {
   const command = program
     .command('freeze')
-    .description('reject changes of an environment for some time; without one, list the frozen ones')
+    .description('block changes to an environment for a period, or list the frozen environments')
     .argument('[environment]', 'such as production')
-    .option('--until <time>', 'end, such as 2027-12-01T00:00:00Z or +3d', absoluteTime)
+    .option('--until <time>', 'when the freeze ends, such as 2027-12-01T00:00:00Z or +3d', absoluteTime)
     .option('--from <time>', 'start (default: now)', absoluteTime)
     .option('--remove', 'allow changes again')
     .addOption(reasonOption())

@@ -14,7 +14,7 @@ interface KeyPatternOptions {
 export function addKeyPatternCommand(program: Command, start: Start): void {
   const command = program
     .command('key-pattern')
-    .description('require a pattern for the keys of new flags and segments; without one, list the patterns')
+    .description('enforce a naming pattern for new flags and segments, or list the patterns')
     .argument('[pattern]', "such as '^[a-z]+(-[a-z0-9]+)*$'")
     .option('--remove', 'accept all keys again')
     .addOption(reasonOption())

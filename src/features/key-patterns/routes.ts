@@ -93,7 +93,7 @@ function patternWarnings({ namespace, pattern }: KeyPattern, known: readonly str
   // A start alone is a prefix, such as `^web-`, unless it ends with a repetition.
   const isPartial = !/^(?:\^|\\A|\.\*)/.test(pattern) || /[^\\.][+*}]$/.test(pattern)
   return [
-    ...(isPartial ? ['the pattern also accepts keys of which only a part matches: begin with ^ and end with $'] : []),
+    ...(isPartial ? ['the pattern also accepts keys that only match in part: begin with ^ and end with $'] : []),
     ...(namespace === 'default' || known.includes(namespace)
       ? []
       : [`the namespace ${encodeURI(namespace)} has no flags: check the spelling`]),

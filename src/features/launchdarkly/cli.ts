@@ -24,9 +24,9 @@ export const launchDarklySource: ImportSource<ProjectOptions> = {
     new Option('--project <key>', 'project of LaunchDarkly'),
     new Option(
       '--default <environment>',
-      'environment of LaunchDarkly whose settings become the default (default: the first)',
+      'LaunchDarkly environment whose settings become the default (default: the first)',
     ),
-    new Option('--api-url <url>', 'address of the REST API of LaunchDarkly (default: https://app.launchdarkly.com)'),
+    new Option('--api-url <url>', 'LaunchDarkly REST API URL (default: https://app.launchdarkly.com)'),
   ],
   rejectOptions(options) {
     if (options.project ?? options.apiUrl ?? options.default)
@@ -34,9 +34,9 @@ export const launchDarklySource: ImportSource<ProjectOptions> = {
   },
   fetch({ token, project, apiUrl, default: defaultEnvironment }, { terminal }) {
     if (!project) throw new UsageError('Name the project with --project.')
-    if (!token) throw new UsageError('Set --token or LAUNCHDARKLY_ACCESS_TOKEN to an access token of LaunchDarkly.')
+    if (!token) throw new UsageError('Set --token or LAUNCHDARKLY_ACCESS_TOKEN to a LaunchDarkly access token.')
     return fetchProject(withoutUndefined({ token, project, apiUrl, defaultEnvironment }), (seconds) =>
-      terminal.err(`LaunchDarkly limits the requests. Continuing in ${seconds} s.\n`),
+      terminal.err(`LaunchDarkly is rate limiting the import. Continuing in ${seconds} s.\n`),
     )
   },
 }

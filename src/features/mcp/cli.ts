@@ -18,8 +18,8 @@ With keys that are not restricted to environments, you confirm each change.`
 export function addMcpCommand(program: Command, _start: unknown, env: NodeJS.ProcessEnv, terminal: Terminal): void {
   const command = program
     .command('mcp')
-    .description('serve AI agents with the Model Context Protocol, over standard input and output')
-    .option('--read-only', 'offer only tools that change nothing')
+    .description('run a Model Context Protocol (MCP) server for AI agents over stdio')
+    .option('--read-only', 'offer only read-only tools')
     .addHelpText('after', help)
   talking(command, 'namespace', 'environment').action(async () => {
     const options: SessionOptions & { readonly readOnly?: boolean } = command.optsWithGlobals()

@@ -101,7 +101,7 @@ async function writeChange(change: FlagChange, by: string, kind: WriteKind, deps
   const { catalog, logger, nodeName, outOfReach } = deps
   const actor = { id: by, name: by, from: nodeName }
   const lost = outOfReach()
-  const alone = lost > 0 ? ` Nodes out of reach, which judge by what they see themselves: ${lost}.` : ''
+  const alone = lost > 0 ? ` Unreachable nodes, which decide from their own data: ${lost}.` : ''
   const request: WriteRequest = {
     kind,
     actor,

@@ -26,7 +26,7 @@ export function addPeopleCommands(program: Command, start: Start): void {
   const allow = people
     .command('allow')
     .description('give a role to everyone whose claim has a value')
-    .argument('<claim=value>', 'such as groups=platform or email=*@example.org; * stands for any characters')
+    .argument('<claim=value>', 'such as groups=platform or email=*@example.org; * is a wildcard')
     .addOption(new Option('--role <role>', 'what they may do').choices(roles).makeOptionMandatory())
     .option('-n, --namespace <names...>', 'the only namespaces')
     .option('-e, --environment <names...>', 'the only environments')
@@ -54,8 +54,8 @@ export function addPeopleCommands(program: Command, start: Start): void {
 
   const remove = people
     .command('remove')
-    .description('take rights back; ends the sessions that need them')
-    .argument('<id>', 'as people list shows it')
+    .description('revoke a grant, and end the sessions that depend on it')
+    .argument('<id>', 'as shown by people list')
     .option('--yes', 'do not warn if you lose your own access')
   talking(remove).action(
     start(async ({ api, print, warn }, id: string, { yes }: { readonly yes?: boolean }) => {
@@ -64,15 +64,15 @@ export function addPeopleCommands(program: Command, start: Start): void {
       await print({ removed: id }, () => `Removed ${id}.\n`)
       if (!yes && grants.some((grant) => grant.id === id && grant.own))
         warn(
-          'you are no administrator without these rights. To get them back, run flags-mesh people allow with an admin key',
+          'without this grant, you are no longer an administrator. To get it back, run flags-mesh people allow with an admin key',
         )
     }),
   )
 
   const end = people
     .command('end')
-    .description('end all sessions of a person, who must then enter their password again')
-    .argument('<name>', 'name or id, as the history shows it')
+    .description("end all of a person's sessions, so that they have to enter their password again")
+    .argument('<name>', 'name or ID, as shown in the history')
     .addOption(reasonOption())
   talking(end).action(
     start(async ({ api, print, warn }, name: string, { reason }: { readonly reason?: string }) => {

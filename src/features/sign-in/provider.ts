@@ -202,7 +202,7 @@ function explained(client: typeof Client, issuer: string, error: unknown): Error
   const rejection = rejectionIn(client, error)
   if (rejection && !passing.has(rejection.reason)) return rejection
   if ((error as { readonly code?: string }).code === 'OAUTH_JWT_TIMESTAMP_CHECK_FAILED') {
-    const text = `The clock of this node and that of ${issuer} differ by more than ${clockDifferenceMs / 1_000} s. Correct the one that is wrong.`
+    const text = `The clocks of this node and ${issuer} differ by more than ${clockDifferenceMs / 1_000} s. Correct the one that is wrong.`
     return new FlagsError('PROVIDER_UNAVAILABLE', text)
   }
   const reason = rejection?.message ?? reasonOf(error as Error)

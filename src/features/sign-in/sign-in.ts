@@ -138,7 +138,7 @@ export class SignIn {
 
   async finishDevice(ticket: string): Promise<SignedIn | PendingDevice> {
     const held = this.#deps.seals.open('device', ticket) as { readonly deviceCode: string } | undefined
-    if (!held) throw new FlagsError('UNAUTHENTICATED', 'No node of this mesh issued the ticket. Start again.')
+    if (!held) throw new FlagsError('UNAUTHENTICATED', 'This cluster did not issue the ticket. Start again.')
     try {
       return this.#welcome(await this.#deps.provider.pollDevice(held.deviceCode))
     } catch (error) {
@@ -236,7 +236,7 @@ function reject(error: unknown): never {
   if (!(error instanceof Rejection)) throw error
   const { reason, message } = error
   const text = setupIssues.has(reason)
-    ? `The identity provider refuses this mesh: ${message}. An administrator must correct the client at the provider, or the settings --sign-in-* of the nodes.`
+    ? `The identity provider rejected this cluster: ${message}. An administrator needs to fix the client at the provider, or the nodes' --sign-in-* settings.`
     : `The identity provider refused: ${message}. Sign in again.`
   throw new FlagsError('UNAUTHENTICATED', text)
 }

@@ -12,7 +12,7 @@ const tableNames = ['features', 'featureStrategies', 'featureEnvironments', 'fea
 export const unleashSource: ImportSource = {
   help: {
     from: 'the URL of an Unleash or Unleash Edge server',
-    token: 'of Unleash: a client token for one environment, or an admin token for all',
+    token: 'for Unleash: a client token for one environment, or an admin token for all',
   },
   tokenVariable: 'UNLEASH_TOKEN',
   fetch: ({ from, token = '' }, { warn }) => fetchFeatures(from, token, warn),
@@ -27,7 +27,7 @@ async function fetchFeatures(from: string, token: string, warn: (message: string
   // Its responses in the format of Unleash lack the types of flags, and some flags.
   if (await server.isNode())
     warn(
-      `${from} is a node of Flags, whose answers in the format of Unleash lack types and some flags. For all of them, run flags-mesh export FILE --url ${from}, and import the file`,
+      `${from} is a Flags node, and its Unleash format leaves out types and some flags. To get everything, run flags-mesh export FILE --url ${from}, and import the file`,
     )
   const response = await server.ask('/api/client/features')
   if (response.ok) return { content: await response.text(), contentType: 'application/json' }

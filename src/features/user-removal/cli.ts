@@ -26,11 +26,11 @@ export function addUserCommand(program: Command, start: Start): void {
     .description(
       'find a user in all flags and segments, and remove them, for example after a request to delete their data',
     )
-    .argument('<id>', 'id, email address or any other value that identifies the user')
+    .argument('<id>', 'ID, email address or any other value that identifies the user')
     .option('--remove', 'remove the user')
     .option(
       '--attribute <names...>',
-      'attributes that name users, in addition to the usual ones such as userId and email',
+      'attributes that identify users, in addition to the usual ones such as userId and email',
     )
     .option('--yes', 'skip the confirmation')
     .addOption(reasonOption().default('Remove a user'))

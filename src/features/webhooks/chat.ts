@@ -98,7 +98,7 @@ function forTeams(text: string, link: string | undefined): object {
 function linesOf(news: News): readonly string[] {
   const { type, data } = news
   if (type === summaryType) return data.lines ?? []
-  if (data.key === undefined) return ['This is a test message of Flags.']
+  if (data.key === undefined) return ['This is a test message from Flags.']
   const reason = data.reason === undefined ? [] : [`“${data.reason}”`]
   const { kind, actor, summary = [] } = data
   // Their summary is one sentence with its subject.

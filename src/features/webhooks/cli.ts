@@ -14,9 +14,9 @@ interface AddOptions {
 
 /** `webhooks list`, `add`, `remove`, `test`, `deliveries` and `resend`. */
 export function addWebhookCommands(program: Command, start: Start): void {
-  const webhooks = program.command('webhooks').description('send events to other systems; requires the role admin')
+  const webhooks = program.command('webhooks').description('send events to other systems (requires the admin role)')
   const byId = (name: string, description: string) =>
-    talking(webhooks.command(name).description(description).argument('<id>', 'id from flags-mesh webhooks list'))
+    talking(webhooks.command(name).description(description).argument('<id>', 'ID from flags-mesh webhooks list'))
 
   talking(
     webhooks
@@ -34,14 +34,16 @@ export function addWebhookCommands(program: Command, start: Start): void {
 
   const add = webhooks
     .command('add')
-    .description('send changes to a URL, and print the secret that signs them, which is shown only once')
+    .description('send changes to a URL, and print its signing secret, which is shown only once')
     .argument('<url>', 'http or https URL of the receiver')
     .addOption(
       new Option('--event <names...>', 'events to send')
         .choices(webhookEvents)
         .default(['flag.changed'], 'flag.changed'),
     )
-    .addOption(new Option('--format <name>', 'format of the messages; default: by the host').choices(webhookFormats))
+    .addOption(
+      new Option('--format <name>', 'message format (default: based on the host name)').choices(webhookFormats),
+    )
   talking(add).action(
     start(async ({ api, print, terminal }, url: string, { event, format }: AddOptions) => {
       const response = await api.request({
@@ -65,11 +67,11 @@ export function addWebhookCommands(program: Command, start: Start): void {
     }),
   )
 
-  byId('test', 'send a test message, and show the response of the receiver').action(
+  byId('test', 'send a test message and show the response').action(
     start((session, id: string) => sendTo(session, pathOf('hooks', id, 'test'))),
   )
 
-  byId('deliveries', 'list the last 20 messages with the responses of the receiver').action(
+  byId('deliveries', 'list the last 20 deliveries and their responses').action(
     start(async ({ api, print }, id: string) => {
       const path = pathOf('hooks', id, 'deliveries')
       const response = (await api.request({ method: 'GET', path })) as DeliveriesResponse
@@ -85,8 +87,8 @@ export function addWebhookCommands(program: Command, start: Start): void {
     }),
   )
 
-  byId('resend', 'send a message again, and show the response of the receiver')
-    .argument('<message>', 'id from flags-mesh webhooks deliveries')
+  byId('resend', 'resend a message and show the response')
+    .argument('<message>', 'ID from flags-mesh webhooks deliveries')
     .action(
       start((session, id: string, message: string) =>
         sendTo(session, pathOf('hooks', id, 'deliveries', message, 'again')),

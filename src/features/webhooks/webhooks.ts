@@ -108,7 +108,7 @@ export function createWebhooks({ catalog, secrets, allowPrivate }: WebhooksDeps)
         })
       }
       if (webhooks.size >= webhooksMax)
-        throw new FlagsError('LIMIT_EXCEEDED', `The mesh already has ${webhooksMax} webhooks. Delete one first.`)
+        throw new FlagsError('LIMIT_EXCEEDED', `The cluster already has ${webhooksMax} webhooks. Delete one first.`)
       const id = secrets.newId()
       const logged = { ...wanted, url: withoutSecrets(wanted.url) }
       const origin = await webhooks.write(id, { secret, data: wanted }, logged, options)

@@ -180,7 +180,7 @@ function byToken(credential: Credential, token: StreamToken): Credential {
 }
 
 function endedToken(): FlagsError {
-  const message = 'The token is invalid or expired. Evaluate again to get a new URL of the stream.'
+  const message = 'The token is invalid or expired. Evaluate again to get a new stream URL.'
   return new FlagsError('UNAUTHENTICATED', message)
 }
 

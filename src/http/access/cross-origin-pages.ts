@@ -61,7 +61,7 @@ function createCheck(node: Pick<NodeView, 'members'>, settings: Settings): (head
     const from = nameIn(origin)
     const isWebsite = origin === 'null' || /^https?:/.test(origin)
     if (!isWebsite || (from !== undefined && (from === name || isKnown(from)))) return
-    const message = `This node has no admin key, and rejects requests of the website ${origin}. If it is the dashboard of this node, set --public-url. Otherwise set an admin key.`
+    const message = `This node has no admin key, and rejects requests from ${origin}. If that is this node's dashboard, set --public-url. Otherwise set an admin key.`
     throw new FlagsError('FORBIDDEN', message)
   }
 }

@@ -48,10 +48,7 @@ export function backupRoute(
       logger.info({ actor: actorOf(request).name, bytes: size }, 'backup made')
       const unreachable = countUnreachable(node)
       if (unreachable > 0)
-        addWarning(
-          reply,
-          `the backup can lack changes of other nodes, because this one has lost ${unreachable} of its peers`,
-        )
+        addWarning(reply, `the backup may be missing changes, because this node has lost ${unreachable} of its peers`)
       return reply.type(mediaType).header('content-length', size).send(content)
     },
   })

@@ -66,10 +66,7 @@ export function toFlagsError(error: unknown): FlagsError {
   const isClients = typeof statusCode === 'number' && statusCode >= 400 && statusCode < 500
   const ours = isClients ? (codeOfStatus[statusCode] ?? 'MALFORMED') : undefined
   if (ours === undefined)
-    return new FlagsError(
-      'INTERNAL',
-      'An internal error occurred. The log of the node contains it under this request id.',
-    )
+    return new FlagsError('INTERNAL', "An internal error occurred. Search the node's log for this request ID.")
   const detail = typeof code === 'string' ? detailOfFastifyCode[code] : undefined
   return new FlagsError(ours, detail ?? String(message))
 }

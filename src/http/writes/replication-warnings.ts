@@ -58,11 +58,11 @@ export function warnOfReplication(app: App, node: Pick<NodeView, 'id' | 'isolate
 
 const outOfOrderWarning =
   'this write could not be ordered with those at other nodes and may be overwritten: check that the change is still in effect'
-const isolatedWarning = 'this node has lost its peers, which receive its changes when it reaches them again'
+const isolatedWarning = 'this node has lost its peers, which will receive its changes once it reconnects'
 
 function unreachableWarning(count: number): string | undefined {
   if (count === 0) return undefined
-  return `this node has lost ${count} of its peers, and lost peers receive its changes when it reaches them again: see flags-mesh members`
+  return `this node has lost ${count} of its peers, which will receive its changes once they reconnect: see flags-mesh members`
 }
 
 function timeoutWarning(replicated: Replication['replicated'] | undefined): string | undefined {

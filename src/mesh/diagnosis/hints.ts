@@ -77,7 +77,7 @@ export class Hints {
       ...(otherKey === ''
         ? []
         : [
-            `ignoring nodes with a different --mesh-key at ${otherKey}: if they belong to this mesh, use the same key on all nodes; if they are another mesh, both work, and a --cluster name of its own for each mesh avoids this hint`,
+            `ignoring nodes with a different --mesh-key at ${otherKey}: if they belong to this cluster, use the same key on all nodes; if not, both clusters work, and giving each its own --cluster name clears this warning`,
           ]),
     ]
   }

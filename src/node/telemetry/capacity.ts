@@ -27,7 +27,7 @@ export function memoryHints(rulesetBytes: number, memoryBytes: number): readonly
   if (rulesetBytes <= rulesetBytesIn(memoryBytes)) return []
   const [needed, present] = [memoryFor(rulesetBytes), memoryBytes].map((bytes) => Math.ceil(bytes / 2 ** 20))
   return [
-    `the flags can need ${needed} MB of memory with SDKs of other servers, and this node has ${present} MB: give it more memory, or delete unused flags`,
+    `the flags may need ${needed} MB of memory with third-party SDKs, and this node has ${present} MB: give it more memory, or delete unused flags`,
   ]
 }
 

@@ -25,7 +25,7 @@ test.each([
 
 test('the rates of a guard are a sentence', () => {
   expect(describeRates({ ...finding, served: { n: 556, x: 128 }, control: { n: 1_300, x: 38 } })).toBe(
-    '23% of the users with on had the event error (128 of 556), and 2.9% with off (38 of 1,300)',
+    'error rate: 23% with on (128 of 556), 2.9% with off (38 of 1,300)',
   )
 })
 

@@ -60,7 +60,7 @@ test.each<[what: string, flag: object, warning: string]>([
   [
     'weekly hours that end when they begin',
     { rules: [{ if: { not: { during: { from: '00:00', to: '00:00' } } }, serve: off }] },
-    'HOURS_EMPTY rules[0].if has weekly hours from 00:00 to 00:00, which contain no time. For the whole day, use 00:00 to 24:00.',
+    'HOURS_EMPTY rules[0].if has weekly hours from 00:00 to 00:00, which is an empty range. For the whole day, use 00:00 to 24:00.',
   ],
   ['a rule for nobody', { rules: [{ if: { any: [] }, serve: on }] }, `NEVER_HOLDS rules[0].if ${never}`],
   [

@@ -34,7 +34,7 @@ test('issues of a flag appear in the words of the page, without paths and basis 
       message: 'must be 1-128 characters of letters',
       cause: { code: 'WRONG_FORMAT' },
     }),
-  ).toBe('Rule 1: enter the key of a segment')
+  ).toBe('Rule 1: enter a segment key')
 })
 
 test('the issues of an evaluation appear in the words of the page', () => {

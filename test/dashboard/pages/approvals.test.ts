@@ -67,7 +67,7 @@ test('a proposal by an API key explains why it needs one more approval', async (
     fallthrough: split(75),
   })
   const page = await openPage(node, `/ui/proposals/${(json as { id: string }).id}`, node.session('bob'))
-  await page.text(/0 of 2.*A change by an API key needs one more approval/)
+  await page.text(/0 of 2.*A change made with an API key needs one more approval/)
 })
 
 test('the last approval says that it releases, and the link then shows the decision and its comment', async () => {

@@ -80,7 +80,7 @@ test('R leads to the percentage of a flag, and the list of shortcuts names it', 
   page.press('body', 'r')
   expect(document.activeElement?.closest('.slider')).toBeTruthy()
   page.press('h1', '?')
-  await page.text(/r ?rollout percentage of a flag/)
+  await page.text(/r ?set a flag's rollout percentage/)
 })
 
 test('the reason of an undo names the change', async () => {
@@ -131,7 +131,7 @@ test('the page accepts a key with spaces as the command line does, and suggests 
   const page = await openPage(node, '/ui/flags')
   await page.click('Create your first flag')
   await page.enter('Key', 'New Checkout')
-  await page.text('URLs and code escape spaces. new-checkout has none.')
+  await page.text('Avoid spaces. Try new-checkout.')
   await page.click('Create flag')
   await expect.poll(async () => (await node.send('GET', '/flags/New%20Checkout')).status).toBe(200)
 })

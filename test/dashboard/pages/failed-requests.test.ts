@@ -36,13 +36,13 @@ const expectAlert = (text: string) => expect.poll(alerts).toContain(`${text} ${c
 
 test.each([
   ['/ui/flags', /\/flag-stream\?/, 'Cannot load the flags.'],
-  ['/ui/flags', /\/mesh$/, 'Cannot load the state of the nodes.'],
+  ['/ui/flags', /\/mesh$/, 'Cannot load node status.'],
   ['/ui/flags', /\/proposals$/, 'Cannot load the proposals.'],
   ['/ui/flags', /\/usage\?/, 'Cannot load the evaluations.'],
   ['/ui/flags', /\/reports\/stale\?/, 'Cannot check which flags are stale.'],
   ['/ui/rollouts', /\/usage\?/, 'Cannot load the evaluations.'],
   ['/ui/flags/checkout', /\/audit\?/, 'Cannot load the changes.'],
-  ['/ui/flags/checkout/experiment', /\/guards\?/, 'Cannot load the state of the guards.'],
+  ['/ui/flags/checkout/experiment', /\/guards\?/, 'Cannot load guard status.'],
   ['/ui/flags/checkout/usage', /\/audit\?/, 'Cannot load the changes.'],
   ['/ui/flags/checkout/use', /\/export\/omitted\?/, 'Cannot check which SDKs receive the flag.'],
   ['/ui/flags/deleted', /\/audit\?/, 'Cannot load the changes.'],
@@ -99,7 +99,7 @@ test('the dialog to delete a flag says that the counts are incomplete', async ()
     /\/usage\?.*hours=24/.test(path) ? Response.json({ partial: true, flags: [] }) : send(path, init),
   )
   await page.click('Delete')
-  await page.text('No evaluations in the last 24 hours. The counts are incomplete, so there can be more.')
+  await page.text('No evaluations in the last 24 hours. The counts are incomplete, so there may be more.')
 })
 
 test('the dialog to delete a flag does not present it as unused if its evaluations are missing', async () => {
@@ -169,6 +169,6 @@ test('the list of flags reports no error for details that a restricted key canno
     return response
   })
   await page.text('1 flag')
-  await expectAlert('Cannot load the state of the nodes.')
+  await expectAlert('Cannot load node status.')
   expect(alerts()).toHaveLength(1)
 })

@@ -137,7 +137,7 @@ test('a percentage that SDKs of Unleash cannot evaluate is corrected with one cl
   await node.send('GET', '/api/client/features')
   const page = await openPage(node, '/ui/flags/checkout')
   await page.enter('Percentage of users with the variation on', '20')
-  await page.text(/Services with the SDKs of Unleash will not receive \S+ in default/)
+  await page.text(/Services that use Unleash SDKs will not receive \S+ in default/)
   await page.click('Review')
   await page.click('Use this algorithm')
   await expect.poll(() => document.body.textContent).not.toContain('will not receive')

@@ -37,6 +37,6 @@ test('the page says who has turned a flag on again before all clients had the sw
   await page.click('checkout in default')
   await page.text('In effect on 1 of 1 node, in 0 of 1 connected client')
   await node.send('PATCH', '/flags/checkout', { enabled: true })
-  await page.text(/Not in effect: .*anonymous.* has turned the flag on again in default/)
+  await page.text(/Not in effect: .*anonymous.* turned the flag on again in default/)
   await paused.body?.cancel()
 })

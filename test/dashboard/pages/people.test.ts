@@ -36,7 +36,7 @@ test('administrators see who has signed in, through which access, and end their 
   await page.text(/eve.*admin.*through group admins/)
   await page.click('End session ada')
   await page.click('End session')
-  await page.text('The sessions of ada have ended')
+  await page.text('Ended all sessions for ada')
   expect((await node.as(ada, 'GET', '/whoami')).status).toBe(401)
 })
 

@@ -52,7 +52,7 @@ test('a link names the user, and the search finds any user key', async () => {
   )
   await page.click(/^Search/)
   await page.enter('Search', 'customer-8')
-  await page.click(/^customer-8 ?show the flags of this user$/)
+  await page.click(/^customer-8 ?show this user's flags$/)
   await page.text(/1 flag in default/)
   expect(location.search).toContain('user=customer-8')
 })

@@ -18,7 +18,7 @@ test('a click lists the last messages of a webhook with their responses, and sen
   )
   await node.as(adminKey, 'POST', '/hooks', { url: 'https://ci.example/flags', events: ['flag.changed'] })
   const page = await openPage(node, '/ui/webhooks', adminKey)
-  await page.click('Last messages to https://ci.example/flags')
+  await page.click('Recent messages to https://ci.example/flags')
   await page.text(/flag\.changed checkout.*500/)
   await page.click('Send again')
   await page.text('The receiver responded with 204')

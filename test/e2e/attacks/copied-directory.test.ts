@@ -56,5 +56,5 @@ test('the directory of another mesh is rejected with a solution', async () => {
   expect(await node.end('SIGTERM')).toBe(0)
   const ended = await runMain(['--port', '0', '--mesh-port', '0', '--data-dir', dataDir, '--cluster', 'another'])
   expect(ended.code).toBe(1)
-  expect(ended.err).toMatch(/belongs to the mesh 'e2e-.*', but --cluster is 'another'\. Use --cluster e2e-/)
+  expect(ended.err).toMatch(/belongs to the cluster 'e2e-.*', but --cluster is 'another'\. Use --cluster e2e-/)
 })

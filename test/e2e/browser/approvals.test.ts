@@ -53,7 +53,7 @@ test('a person proposes a change of a protected environment, and another one app
   await ada.getByText('Proposed by ada@example.org').waitFor()
   expect(await accessibilityFaults(ada)).toEqual([])
   await ada.getByRole('main').getByRole('link', { name: 'Review' }).click()
-  await ada.getByText('Another person who signs in must decide.').waitFor()
+  await ada.getByText('Someone else has to sign in and review this.').waitFor()
   expect(await ada.getByRole('button', { name: 'Withdraw' }).getAttribute('class')).not.toContain('ghost')
   expect(await ada.locator('.envbadge svg').count()).toBe(1)
 

@@ -185,7 +185,7 @@ test('a new flag with texts needs different values, and the page shows the warni
   await dialog.getByLabel('Value').first().fill('[1]')
   await create.click()
   await page.getByRole('heading', { name: 'sizes' }).waitFor()
-  const warning = page.getByRole('status').getByText(/^Saved with warnings.*SDKs of flagd will not receive/)
+  const warning = page.getByRole('status').getByText(/^Saved with warnings.*flagd SDKs will not receive/)
   await warning.waitFor()
   await page.getByRole('status').getByRole('button', { name: 'Close' }).click()
   await warning.waitFor({ state: 'detached' })
@@ -196,7 +196,7 @@ test('a switch names the schedule that it ends', async () => {
   await mesh.call(0, 'POST', '/flags', { key: 'planned', switchSchedule })
   const page = await mesh.open(0, '/ui/flags/planned?env=default')
   await page.getByRole('switch').first().click()
-  await page.getByText(/planned is on in .*This ended the schedule, whose next step was on 1 Jan 2099/).waitFor()
+  await page.getByText(/planned is on in .*This canceled the schedule, whose next step was on 1 Jan 2099/).waitFor()
 })
 
 test('a flag that others need stays, and the message names them', async () => {

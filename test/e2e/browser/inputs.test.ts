@@ -87,7 +87,7 @@ test('a pasted column of users with its header or a rounded id leads to a warnin
   const included = dialog.getByLabel(/^Included users/)
   await included.fill('user_id\nann\nbob')
   await included.blur()
-  const warning = dialog.getByText('"user_id" looks like the header of a column')
+  const warning = dialog.getByText('"user_id" looks like a column header')
   await warning.waitFor()
   await included.fill('ann\n1.75929E+17')
   await included.blur()

@@ -43,9 +43,7 @@ async function checkAccessibility(page: Page): Promise<void> {
 for (const [name, look] of Object.entries({ desktop, phone }))
   test(`a ${name} shows what a guard has stopped and why, and the dialog that resumes it`, async () => {
     const page = await mesh.open(0, '/ui/rollouts?env=production', look)
-    await page
-      .getByText(/^A guard turned off express-pay, .*% of the users with on had the event payment-failed/)
-      .waitFor()
+    await page.getByText(/^A guard turned off express-pay, .*payment-failed rate: .*% with on/).waitFor()
     await page.getByText(/^error: No regression among/).waitFor()
     expect(await isCut(page.getByText('Stopped at 25%').locator('..'))).toBe(false)
     expect(await isCut(page.locator('td.action').first())).toBe(false)

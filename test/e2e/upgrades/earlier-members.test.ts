@@ -50,7 +50,7 @@ test('a node of 1b8a737 serves the flags of a new environment as off, and writes
 
 test('a node of 8042f97 lacks stops, but has the freezes that 1b8a737 with the same version lacks', async () => {
   const { current, run } = await startMixedMesh('8042f97')
-  const warning = 'old (0.3.0) runs an earlier release, where an import or a rollback turns on a flag that is held off'
+  const warning = 'old (0.3.0) runs an earlier release, where an import or a rollback overrides the kill switch'
   await run('create', 'b', '--on')
   expect((await run('off', 'a')).err).toBe('')
   for (const keys of [['a'], ['a', 'b']]) expect((await run('off', ...keys, '--hold')).err).toContain(warning)
@@ -58,7 +58,7 @@ test('a node of 8042f97 lacks stops, but has the freezes that 1b8a737 with the s
   expect(err).toContain(warning)
   const alerted = await fetch(`${current.url}/alerts/${JSON.parse(out).secret}`, { method: 'POST' })
   expect(alerted.headers.get('flags-warning')).toContain(warning)
-  expect((await run('members')).out).toMatch(/old \(0.3.0\) runs an earlier release, where .*a flag that is held off/)
+  expect((await run('members')).out).toMatch(/old \(0.3.0\) runs an earlier release, where .*overrides the kill switch/)
   expect((await run('freeze', 'default', '--until', '2099-01-01T00:00:00Z')).err).not.toContain('earlier release')
   expect((await run('members')).out).not.toContain('freezes reject no changes')
 })

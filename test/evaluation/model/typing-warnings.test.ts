@@ -49,7 +49,7 @@ test.each([
     ['*@example.org'],
     'compares country with the text "*@example.org". To match more, use startsWith, endsWith or contains.',
   ],
-  ['endsWith', ['*.org'], 'compares country with the text "*.org". Remove the *, which is no wildcard here.'],
+  ['endsWith', ['*.org'], 'compares country with the text "*.org". Remove the *, which is not a wildcard here.'],
   [
     'matches',
     ['/^d/i'],

@@ -11,7 +11,7 @@ test('apply and single changes create a proposal, print its URL and exit with 3,
   const [bed] = beds as [(typeof beds)[number]]
   const session = sessionsOf(bed.catalog)
   expect((await run('people', 'allow', 'groups=staff', '--role', 'write')).code).toBe(0)
-  expect((await run('protect', 'production', '--approvals', '1')).out).toContain('need the approval of another person')
+  expect((await run('protect', 'production', '--approvals', '1')).out).toContain('need approval from another person')
   expect((await run('protect', 'prodction')).err).toContain('has the environment prodction: check the spelling')
   expect((await run('protect', 'prodction', '--remove')).code).toBe(0)
   expect((await run('protect')).out).toMatch(/^production +default +1 +admin$/m)
@@ -42,7 +42,7 @@ test('apply and single changes create a proposal, print its URL and exit with 3,
   expect(shown).toMatch(/^\+ flag g\n(?: {4}.*\n)* {4}enabled: nothing -> true$/m)
   expect(await run('proposals', 'approve', id)).toMatchObject({ code: 1, err: expect.stringContaining('Only people') })
   env.FLAGS_API_KEY = session('bob')
-  expect((await run('proposals', 'decline', id)).err).toContain('the author does not learn what to change')
+  expect((await run('proposals', 'decline', id)).err).toContain('the author will not know what to change')
   expect((await run('proposals', 'decline', id, '--comment', 'not on Friday')).out).toContain('declined')
   expect((await run('proposals', 'show', id)).out).toContain('bob declined: not on Friday')
   expect((await run('proposals', 'approve', id)).out).toBe('The proposal is open, with 1 of 2 approvals.\n')

@@ -51,5 +51,5 @@ test('flood reports the causes of failed requests', heavy, async () => {
 
 test('flood requires a flag', async () => {
   const { run } = await createMeshToAsk()
-  expect(await run('flood')).toMatchObject({ code: 1, err: expect.stringContaining('The mesh has no flags') })
+  expect(await run('flood')).toMatchObject({ code: 1, err: expect.stringContaining('The cluster has no flags') })
 })

@@ -33,7 +33,9 @@ test('a pattern that matches only a part of a key, or is for an unknown namespac
   const { run } = await createNodeToAsk()
   await run('create', 'f')
   for (const pattern of ['[a-z-]+', '^[a-z-]+', 'web'])
-    expect((await run('key-pattern', pattern)).err).toMatch(/^warning: the pattern also accepts keys of which only/)
+    expect((await run('key-pattern', pattern)).err).toMatch(
+      /^warning: the pattern also accepts keys that only match in part/,
+    )
   for (const pattern of ['^[a-z-]+$', '^web-', '^web-.*']) expect((await run('key-pattern', pattern)).err).toBe('')
   expect((await run('key-pattern', '^[a-z]+$', '-n', 'shpo')).err).toBe(
     'warning: the namespace shpo has no flags: check the spelling\n',

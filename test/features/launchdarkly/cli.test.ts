@@ -64,7 +64,7 @@ test('a dry run shows the changes in all environments and what has no equivalent
   expect(planned.code).toBe(0)
   expect(planned.out).toContain('+ flag shop\n')
   expect(planned.out).toContain('skipped: flags.moving is a migration flag')
-  expect(planned.err).toMatch(/^LaunchDarkly limits the requests. Continuing in 0 s\.\n.*--skip-invalid\.\n$/s)
+  expect(planned.err).toMatch(/^LaunchDarkly is rate limiting the import. Continuing in 0 s\.\n.*--skip-invalid\.\n$/s)
   expect(planned.out + planned.err).not.toMatch(/api-1|sdk-/)
   expect(await flag('shop')).toMatchObject({ code: 'FLAG_NOT_FOUND' })
 

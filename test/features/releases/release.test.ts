@@ -63,7 +63,7 @@ test.each([
   ['release pay', 1, 'Choose one with -e: production, staging, default.'],
   ['release pay -e prod', 1, 'There is no environment prod. Did you mean production? Nothing'],
   ['release pay -e live', 1, 'There is no environment live. Choose one of default, production, staging.'],
-  ['release pay -e production --steps 50 25', 1, 'The steps must grow'],
+  ['release pay -e production --steps 50 25', 1, 'The steps must increase'],
   ['release pay -e production --steps half', 2, 'A step is a number from 0 to 100'],
   ['release pay -e production --every 0m', 2, 'such as 30m, 1h or 2d'],
   ['release pay -e production --then pause', 2, 'need --guard'],

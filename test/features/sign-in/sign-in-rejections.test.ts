@@ -69,7 +69,7 @@ test('a wrong client secret is a fault of the configuration, and an overloaded p
   }
   expect(await responseTo('invalid_client', 401)).toMatchObject({
     status: 401,
-    json: { detail: expect.stringContaining('refuses this mesh: Secret expired. An administrator must correct') },
+    json: { detail: expect.stringContaining('rejected this cluster: Secret expired. An administrator needs to fix') },
   })
   expect(await responseTo('access_denied', 400)).toMatchObject({
     status: 401,

@@ -238,7 +238,7 @@ test('the clocks of the node and the provider may differ by a minute', async () 
   sessionOf((await signIn(node)).answer)
   provider.behindMs = 3_680_000
   const { answer } = await signIn(node)
-  expect(answer).toMatchObject({ status: 503, json: { detail: expect.stringContaining('The clock of this node') } })
+  expect(answer).toMatchObject({ status: 503, json: { detail: expect.stringContaining('The clocks of this node') } })
 })
 
 test('a node without a provider refuses to sign people in', async () => {

@@ -73,7 +73,7 @@ test('a chat learns why a message matters, and gets short texts', () => {
     expect(blocks[0].text.text.isWellFormed()).toBe(true)
   }
   const probe = JSON.stringify({ type: 'webhook.test', timestamp: '2027-01-31T09:00:00Z', data: {} })
-  expect(JSON.parse(bodyFor('https://hooks.slack.com/x', probe, null)).text).toBe('This is a test message of Flags.')
+  expect(JSON.parse(bodyFor('https://hooks.slack.com/x', probe, null)).text).toBe('This is a test message from Flags.')
 })
 
 test('a text of a user stays one line in a chat', () => {

@@ -98,7 +98,7 @@ test('flagd receives long lists once while they fit into a message, and a hint n
   await send('POST', '/import', { flags, segments })
   const keys = async () => Object.keys(((await send('GET', '/export?format=flagd')).json as { flags: object }).flags)
   expect(await keys()).toEqual(['also', 's1', 's2', 's3'])
-  expect((await send('GET', '/mesh')).text).toContain('SDKs of flagd in default do not receive the 1 largest flags')
+  expect((await send('GET', '/mesh')).text).toContain('flagd SDKs in default do not receive the 1 largest flags')
   await send('DELETE', '/flags/s1')
   expect(await keys()).toEqual(['also', 's0', 's2', 's3'])
   expect((await send('GET', '/mesh')).text).not.toContain('largest flags')

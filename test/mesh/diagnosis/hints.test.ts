@@ -20,9 +20,7 @@ test('another mesh in the same network is named with both possible causes, and d
   const { mesh } = production[0]!
   await untilTrue('it has heard the other mesh', () => mesh.counters().drops.badSeal > 2 && mesh.hints().length > 0)
   const [hint] = mesh.hints()
-  expect(hint).toMatch(
-    /at 127\.0\.0\.1: if they belong to this mesh, .* same key .*; if they are another mesh, both work/,
-  )
+  expect(hint).toMatch(/at 127\.0\.0\.1: if they belong to this cluster, .* same key .*; if not, both clusters work/)
   expect(hint).toContain('--cluster')
   expect(production.map((node) => node.mesh.counters().datagramsWithUnknownKey)).toEqual([0, 0])
   // A node that contacts this one, for example with a wrong key and this node as seed, does count.

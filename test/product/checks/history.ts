@@ -25,7 +25,8 @@ export async function* checkUndo({ world, step, before, after }: Transition): As
       return
     }
     // The comparison below accepts this only after an emergency.
-    if (!undone.isDone && !undone.out.includes('A stop keeps the flag')) return yield `cannot be undone: ${undone.out}`
+    if (!undone.isDone && !undone.out.includes('A switch-off keeps the flag'))
+      return yield `cannot be undone: ${undone.out}`
   }
   await world.settle()
   const { ruleset } = world.bed.catalog

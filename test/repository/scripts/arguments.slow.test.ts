@@ -51,7 +51,7 @@ test.each<[string[], NodeJS.ProcessEnv, RegExp]>([
   [['3', '--port', '1'], {}, /own --port; set FLAGS_BASE_PORT/],
   [['3', '--data-dir=x'], {}, /own --data-dir/],
   [['3', '--bogus'], {}, /There is no option --bogus/],
-  [['3', '4'], {}, /no place for the argument 4/],
+  [['3', '4'], {}, /Unexpected argument 4/],
   [['3', '--host', '0.0.0.0'], {}, /--insecure/],
   [['3'], { FLAGS_LOG_LEVEL: 'loud' }, /FLAGS_LOG_LEVEL/],
   [['stop', 'now'], {}, /stop takes no arguments/],

@@ -107,7 +107,7 @@ function patchEffect(drawn: Common & { readonly environment: string }, key: stri
 export const proposal: fc.Arbitrary<readonly Request[]> = steps(
   { change: keyAndPatch, isOvertaken: fc.constantFrom(false, false, true), reason: text },
   ({ change: { key, patch: settings }, isOvertaken, reason }) => {
-    // Changes of a flag that stays off need no approval. Earlier releases cancel the schedule even if it is not named.
+    // Changes to a flag that stays off need no approval. Earlier releases cancel the schedule even if it is not named.
     const patch = { switchSchedule: null, ...settings, enabled: true }
     const place = { namespace: 'shop', environment: 'production', reason }
     const change = (caller: Caller, option: string) =>

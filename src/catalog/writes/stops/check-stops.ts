@@ -13,7 +13,7 @@ import { findIntent, verdictOf } from './intent.ts'
 import { withFormerPercentages, withoutPendingSteps } from './percentages.ts'
 import { stopsOf } from './stops-of.ts'
 
-const advice = 'To end this, turn the flag on, or use apply --turn-on'
+const advice = 'To override this, turn the flag on or use apply --turn-on'
 /** Changes between two checks of the clock. */
 const checkedAtOnce = 100
 

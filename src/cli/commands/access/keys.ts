@@ -26,7 +26,7 @@ interface NewKeyOptions {
 
 /** `keys list`, `keys create` and `keys revoke`. */
 export function addKeyCommands(program: Command, start: Start): void {
-  const keys = program.command('keys').description('create, list and revoke API keys; requires the role admin')
+  const keys = program.command('keys').description('create, list and revoke API keys (requires the admin role)')
 
   talking(keys.command('list', { isDefault: true }).description('list the API keys, without their secrets')).action(
     start(async ({ api, print }) => {
@@ -39,21 +39,27 @@ export function addKeyCommands(program: Command, start: Start): void {
     .command('create')
     .description('create an API key and print its secret, which is shown only once')
     .argument('<name>', 'name of the person or service')
-    .addOption(new Option('--role <role>', 'permissions of the key').choices(keyRoles).makeOptionMandatory())
+    .addOption(new Option('--role <role>', 'what the key is allowed to do').choices(keyRoles).makeOptionMandatory())
     .option('--flag <key>', 'with --role alert: the flag that an alert turns off')
     .addOption(
-      new Option('--action <change>', 'with --role alert: turn the flag off, or set its rollout back to 0 %')
+      new Option('--action <change>', 'with --role alert: turn the flag off, or set its rollout back to 0%')
         .choices(alertActions)
         .default('off'),
     )
-    .option('--browser', 'for browser apps, whose visitors can read the key; it does not reveal user ids')
+    .option('--browser', 'create a browser key, which is safe to publish and never reveals user IDs')
     .option('-n, --namespace <names...>', 'restrict the key to these namespaces (default with --browser: default)')
     .option('-e, --environment <names...>', 'restrict the key to these environments (default with --browser: default)')
     .option('--all-scopes', 'with --browser: valid for all namespaces and environments')
-    .option('--rate-limit <number>', 'requests per minute at each node; 0 for no limit', parseCount)
-    .option('--reviewed', 'changes need no approval, because they are reviewed elsewhere, such as in pull requests')
-    .option('--expires <time>', 'expiry time, such as 2027-01-31T00:00:00Z or +90d', absoluteTime)
-    .option('--secret-file <path>', 'use the secret in this file, such as a token that apps have; - is standard input')
+    .option('--rate-limit <number>', 'requests per minute on each node, or 0 for no limit', parseCount)
+    .option(
+      '--reviewed',
+      'let the key skip approvals, because its changes are reviewed elsewhere, such as in pull requests',
+    )
+    .option('--expires <time>', 'when the key expires, such as 2027-01-31T00:00:00Z or +90d', absoluteTime)
+    .option(
+      '--secret-file <path>',
+      'read the secret from this file (- for stdin), for example to keep a token that your apps already use',
+    )
   talking(create).action(
     start(async ({ api, print, terminal, warn }, name: string, options: NewKeyOptions) => {
       const { role, flag, action, browser, allScopes, rateLimit, reviewed, expires } = options
@@ -89,7 +95,7 @@ export function addKeyCommands(program: Command, start: Start): void {
   const revoke = keys
     .command('revoke')
     .description('revoke an API key on every node')
-    .argument('<id>', 'id from flags-mesh keys list')
+    .argument('<id>', 'ID from flags-mesh keys list')
   talking(revoke).action(
     start(async ({ api, print }, id: string) => {
       await api.request({ method: 'DELETE', path: pathOf('keys', id) })

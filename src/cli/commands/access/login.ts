@@ -21,17 +21,17 @@ interface LoginOptions {
 export function addLoginCommands(program: Command, start: Start, env: NodeJS.ProcessEnv, terminal: Terminal): void {
   program
     .command('login')
-    .argument('<url>', 'URL of a node; separate several with commas')
+    .argument('<url>', 'node URL, or several separated by commas')
     .description('sign in with single sign-on (SSO), or store an API key, for later commands')
     .option('--sign-in', 'sign in with a browser instead of an API key')
-    .option('--name <name>', 'name of the profile', 'default')
-    .option('--read-key', 'read the API key from the terminal or standard input, also if FLAGS_API_KEY is set')
-    .option('--no-use', 'keep the current profile for later commands, for example for an agent; implies --read-key')
+    .option('--name <name>', 'profile name', 'default')
+    .option('--read-key', 'read the API key from the terminal or stdin, even if FLAGS_API_KEY is set')
+    .option('--no-use', 'save the profile without making it the default, for example for an agent (implies --read-key)')
     .option('-n, --namespace <name>', 'default for later commands')
     .option('-e, --environment <name>', 'default for later commands')
     .addHelpText(
       'after',
-      `\nReads the API key from FLAGS_API_KEY, the terminal or standard input. Without a key, people sign in with a browser. Stores URLs and key in ${profilesFile(env)}.`,
+      `\nReads the API key from FLAGS_API_KEY, the terminal or stdin. If you have no key, you sign in with a browser. The URLs and the key are saved in ${profilesFile(env)}.`,
     )
     .action(async (url: string, { name, signIn: isSignIn, readKey, use, namespace, environment }: LoginOptions) => {
       const api = createApiClient({ urls: url })
@@ -60,14 +60,14 @@ export function addLoginCommands(program: Command, start: Start, env: NodeJS.Pro
       const { current, profiles } = readProfiles(env)
       const kept = use === false ? current : name
       writeProfiles({ ...(kept !== undefined && { current: kept }), profiles: { ...profiles, [name]: profile } }, env)
-      const source = apiKey && apiKey === env.FLAGS_API_KEY ? ' The API key is that of FLAGS_API_KEY.' : ''
+      const source = apiKey && apiKey === env.FLAGS_API_KEY ? ' Using the API key from FLAGS_API_KEY.' : ''
       const next =
         name === 'default' ? '' : use === false ? ` To use it, add --profile ${name}.` : ' Later commands use it.'
       terminal.out(`Logged in to ${url} as ${caller}, role ${role}.${source}${next}\n`)
     })
 
   addProfileCommands(program, env, terminal)
-  talking(program.command('open').description('open the dashboard of a node in the browser')).action(
+  talking(program.command('open').description('open the dashboard in your browser')).action(
     start(async ({ api }) => {
       await api.request({ method: 'GET', path: '/health/live' })
       openBrowser(api.url)
@@ -85,8 +85,8 @@ function falseIfRejected(error: unknown): false {
 function addProfileCommands(program: Command, env: NodeJS.ProcessEnv, terminal: Terminal): void {
   program
     .command('logout')
-    .argument('[name]', 'name of the profile (default: the current one)')
-    .description('delete a stored mesh and its API key')
+    .argument('[name]', 'profile name (default: the current one)')
+    .description('delete a saved profile and its API key')
     .action((name: string | undefined) => {
       const { current, profiles } = readProfiles(env)
       const gone = name ?? current
@@ -102,7 +102,7 @@ function addProfileCommands(program: Command, env: NodeJS.ProcessEnv, terminal: 
   program
     .command('profiles')
     .argument('[name]', 'use this profile by default')
-    .description('list the stored meshes')
+    .description('list your saved profiles')
     .action((name: string | undefined) => {
       const held = readProfiles(env)
       if (name !== undefined) {

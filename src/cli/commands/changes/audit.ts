@@ -36,7 +36,7 @@ export function addAuditCommands(program: Command, start: Start): void {
     .command('audit')
     .description('list who changed what and why, newest first')
     .option('--key <key>', 'only this flag, segment or API key')
-    .option('--actor <name>', 'only changes by this API key: its id or name')
+    .option('--actor <name>', 'only changes made with this API key (ID or name)')
     .option('-e, --environment <name>', 'only changes that affect this environment')
     .addOption(new Option('--since <time>', 'only the last 30m, 1h or 7d').conflicts('from'))
     .option('--from <time>', 'start time, such as 2026-01-31T00:00:00Z')
@@ -47,7 +47,7 @@ export function addAuditCommands(program: Command, start: Start): void {
       const { api, namespace, print, warn, terminal } = session
       // Only the option selects an environment. Scripts that set FLAGS_ENVIRONMENT have always received all changes.
       const { limit, key, actor, environment } = options
-      if (!/^[1-9]\d{0,8}$/.test(limit)) throw new UsageError(`--limit must be a whole number from 1, not ${limit}.`)
+      if (!/^[1-9]\d{0,8}$/.test(limit)) throw new UsageError(`--limit must be a positive whole number, not ${limit}.`)
       const [from, to] = [options.since ?? options.from, options.to].map(pastTime)
       if (environment !== undefined) await warnOfUnknownEnvironment(session, environment)
       const isAsked = (entry: Entry) => environment === undefined || affects(entry, environment)
@@ -62,14 +62,14 @@ export function addAuditCommands(program: Command, start: Start): void {
 
   const save = audit
     .command('export')
-    .argument('<file>', 'output file, with a JSON object for each entry and line')
+    .argument('<file>', 'output file, in JSON Lines format')
     .description('save the whole audit log so that it can be verified later; requires an admin key')
   talking(save).action(start(saveAudit))
 
   const verify = audit
     .command('verify')
-    .argument('[files...]', 'saved logs that follow each other (default: the log of every live node)')
-    .description('check that the audit log is unchanged and has no gaps; exit code 1 if not')
+    .argument('[files...]', 'consecutive saved logs (default: the log on every live node)')
+    .description('check the audit log for tampering and gaps, and exit with code 1 if there are any')
   talking(verify).action(
     start((session, files: readonly string[]) =>
       files.length > 0 ? verifySavedAudit(session, files) : verifyAudit(session),

@@ -16,8 +16,8 @@ import { warningsOf } from '../../output/warnings-of.ts'
 export function addHistoryCommands(program: Command, start: Start): void {
   const history = program
     .command('history')
-    .argument('<key>', 'key of the flag')
-    .description('list the versions of a flag, newest first')
+    .argument('<key>', 'flag key')
+    .description("list a flag's versions, newest first")
   talking(history, 'namespace').action(
     start(async (session, key: string) => {
       const { answer, versions, table } = await historyOf(session, key)
@@ -41,7 +41,7 @@ export function addHistoryCommands(program: Command, start: Start): void {
 
   const rollback = program
     .command('rollback')
-    .argument('<key>', 'key of the flag')
+    .argument('<key>', 'flag key')
     .argument('<version>', 'a version from flags-mesh history')
     .description('restore an earlier version of a flag')
     .addOption(reasonOption())

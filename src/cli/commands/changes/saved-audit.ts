@@ -48,8 +48,8 @@ export async function verifySavedAudit({ print, warn }: Session, files: readonly
   await print({ intact, entries, from, to, digest, faults }, () =>
     intact ? `${entries} entries from ${from} to ${to}, unchanged and without gaps\n` : '',
   )
-  if (intact && !isMarked) warn('an earlier release saved the log, so it can lack later entries')
-  if (entries === 0) throw new CommandError(`${files.join(', ')} contains no entries of an audit log.`)
+  if (intact && !isMarked) warn('an earlier release saved the log, so later entries may be missing')
+  if (entries === 0) throw new CommandError(`${files.join(', ')} contains no audit log entries.`)
   if (!intact)
     throw new CommandError(['The saved log was changed or is incomplete:', ...faults.slice(0, placesMax)].join('\n  '))
 }

@@ -10,7 +10,7 @@ type MeshResponse = ApiResponse<'mesh'>
 
 /** `members` and `forget`. */
 export function addMemberCommands(program: Command, start: Start): void {
-  talking(program.command('members').description('list the nodes of the mesh')).action(
+  talking(program.command('members').description('list the nodes in the cluster')).action(
     start(async ({ api, print }) => {
       const mesh = (await api.request({ method: 'GET', path: '/mesh' })) as MeshResponse
       await print(mesh, () => `${tableOf(mesh)}${(mesh.hints ?? []).map((hint) => `\n${hint}\n`).join('')}`)
@@ -19,8 +19,8 @@ export function addMemberCommands(program: Command, start: Start): void {
 
   const forget = program
     .command('forget')
-    .description('remove a dead node from the lists of the mesh; it returns if it starts again')
-    .argument('<node>', 'id, name or address from flags-mesh members')
+    .description('remove a dead node from the member list (it rejoins if you start it again)')
+    .argument('<node>', 'ID, name or address from flags-mesh members')
   talking(forget).action(
     start(async ({ api, print }, node: string) => {
       const { members } = (await api.request({ method: 'GET', path: '/mesh' })) as MeshResponse
@@ -30,7 +30,7 @@ export function addMemberCommands(program: Command, start: Start): void {
       const ids = (dead.length > 0 ? dead : named).map(({ id }) => id)
       for (const id of ids.length > 0 ? ids : [node])
         await api.request({ method: 'DELETE', path: pathOf('mesh', 'members', id) })
-      await print({ forgotten: node }, () => `Removed ${node} from the mesh.\n`)
+      await print({ forgotten: node }, () => `Removed ${node} from the cluster.\n`)
     }),
   )
 }

@@ -25,7 +25,7 @@ const clearScreen = '\x1b[H\x1b[J'
 export function addTopCommand(program: Command, start: Start): void {
   const command = program
     .command('top')
-    .description('show load and state of the nodes')
+    .description("show each node's load and state")
     .option('--once', 'print once and exit')
   talking(command).action(
     start(async (session, { once }: { once?: boolean }) => {

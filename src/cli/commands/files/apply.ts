@@ -23,7 +23,7 @@ interface ApplyOptions {
 export function addApplyCommands(program: Command, start: Start): void {
   const reading = (name: string, description: string) =>
     talking(program.command(name).description(description), 'namespace')
-      .requiredOption('-f, --file <path>', 'a file, or a folder with files, in JSON or YAML; - is standard input')
+      .requiredOption('-f, --file <path>', 'a JSON or YAML file, a directory of them, or - for stdin')
       .addOption(
         new Option('--three-way', 'write only what changed in the files since the last three-way apply').conflicts(
           'keepUnset',
@@ -35,14 +35,14 @@ export function addApplyCommands(program: Command, start: Start): void {
           'cluster',
         ]),
       )
-      .option('--prune', 'also delete flags and segments without a file, in the namespaces of the files')
-      .option('--keep-unset', 'keep the switch, rules and environments of flags that the files do not set')
-      .option('--turn-on', 'turn flags on as the files say, even if an alert, a guard or off --hold has stopped them')
+      .option('--prune', 'also delete flags and segments that have no file, in the namespaces that the files cover')
+      .option('--keep-unset', 'keep any on/off state, rules and environments that the files leave out')
+      .option('--turn-on', 'turn flags on as the files say, even after a kill switch (off --hold, an alert or a guard)')
 
   reading('diff', 'show what apply would change; exit code 2 if there is a difference')
     .option(
       '--exit-code <number>',
-      'exit code for a difference, such as 4, because 2 also means invalid usage',
+      'exit code to use if there are differences, such as 4, since 2 also means invalid usage',
       parseExitCode,
       2,
     )
@@ -52,13 +52,13 @@ export function addApplyCommands(program: Command, start: Start): void {
         await session.print(plan, () => describeReport(plan, session.terminal))
         if (changedBy(plan) > 0)
           throw new CommandError(
-            `The mesh differs from ${options.file === '-' ? 'standard input' : options.file}.`,
+            `The cluster differs from ${options.file === '-' ? 'standard input' : options.file}.`,
             options.exitCode,
           )
       }),
     )
 
-  reading('apply', 'change the mesh to match the files; writes all changes or none')
+  reading('apply', 'update the cluster to match the files, in one atomic write')
     .option('--dry-run', 'show the changes without writing them')
     .addOption(reasonOption())
     .option('--yes', 'skip the confirmation')

@@ -54,15 +54,17 @@ export async function writeParts(parts: readonly ImportPart[], post: Post, termi
 }
 
 function describeSplit(parts: readonly ImportPart[]): string {
-  return `The document is too large for one import. It takes ${parts.length}, each of which writes all or nothing.`
+  return `The document is too large for one import, so it is split into ${parts.length} atomic imports.`
 }
 
 /** Says what the mesh has after a failure, and how to continue or return. */
 function describeRest(error: unknown, stored: number, total: number): string {
   const isKnown = error instanceof RejectedError || (error instanceof CommandError && error.exitCode === 3)
-  const next = 'If the node received the next import, the mesh has it as a whole: see flags-mesh audit.'
+  const next = 'If the node received the next import, it was applied in full. Check flags-mesh audit.'
   const advice = `Repeat the command to continue.${stored > 0 ? ' To return, undo the imports above, the last one first.' : ''}`
-  return [`The mesh has ${stored} of the ${total} flags and segments.`, ...(isKnown ? [] : [next]), advice].join('\n')
+  return [`The cluster has ${stored} of the ${total} flags and segments.`, ...(isKnown ? [] : [next]), advice].join(
+    '\n',
+  )
 }
 
 function sizeOf({ flags, segments }: ImportDocument): number {

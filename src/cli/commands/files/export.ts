@@ -17,9 +17,9 @@ interface ExportOptions {
 export function addExportCommand(program: Command, start: Start): void {
   const command = program
     .command('export')
-    .argument('[file]', 'output file, in YAML if the name ends with .yaml; - is standard output, the default')
-    .description('write all flags and segments to a document for import and apply')
-  command.option('--at <time>', 'the state at this time, such as 2027-01-31T14:00:00Z, from the audit log')
+    .argument('[file]', 'output file, in YAML if its name ends in .yaml (default: stdout)')
+    .description('export all flags and segments to a file that import and apply can read')
+  command.option('--at <time>', 'export the state at an earlier time, such as 2027-01-31T14:00:00Z')
   talking(command, 'namespaces').action(
     start(async ({ api, namespace, print, terminal }, file: string | undefined, { output, at }: ExportOptions) => {
       const query = { namespace, at }

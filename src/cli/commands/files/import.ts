@@ -67,15 +67,17 @@ export function addImportCommand(
 ): void {
   const command = program
     .command('import')
-    .argument('[file]', 'document in JSON or YAML; - is standard input')
-    .description('import flags and segments; writes all or none, up to 20,000 at a time')
+    .argument('[file]', 'JSON or YAML file, or - for stdin')
+    .description('import flags and segments atomically, up to 20,000 at a time')
     .addOption(
       new Option(
         '--mode <mode>',
         'replace also deletes flags and segments that are not in the document (default: merge)',
       ).choices(['merge', 'replace']),
     )
-    .addOption(new Option('--format <format>', 'format of the document, detected by default').choices(documentFormats))
+    .addOption(
+      new Option('--format <format>', 'file format (default: detected automatically)').choices(documentFormats),
+    )
   addSourceOptions(command, sources)
   command
     .option('-e, --environment <name>', 'write only this environment (default: those that the file names)')
@@ -147,7 +149,9 @@ async function importAll(session: Session, document: Document, options: ImportOp
   const parts = partsOf(document, options)
   if (parts.length === 0) return (await postImport(session, document, options)).report
   if (parts.length > 1 && options.mode === 'replace')
-    throw new CommandError('The document is too large for --mode replace: import it without, into an empty mesh.')
+    throw new CommandError(
+      'The document is too large for --mode replace. Import it into an empty cluster without that option.',
+    )
   const post = (part: ImportDocument, dryRun: boolean) =>
     postImport(session, { content: JSON.stringify(part), contentType: 'application/json' }, { ...options, dryRun })
   return options.dryRun ? planParts(parts, post, session.terminal) : writeParts(parts, post, session.terminal)

@@ -36,9 +36,9 @@ interface CopyOptions extends Reasoned {
 function addCopyCommand(program: Command, start: Start): void {
   const copy = program
     .command('copy')
-    .argument('<keys...>', 'keys of the flags')
-    .description('copy the settings of flags to another environment')
-    .requiredOption('--to <environment>', 'the environment that changes')
+    .argument('<keys...>', 'flag keys')
+    .description('copy flag settings to another environment')
+    .requiredOption('--to <environment>', 'target environment')
     .option('--dry-run', 'show the changes without writing them')
     .addOption(reasonOption())
   talking(copy, 'namespace', 'environment').action(
@@ -54,7 +54,7 @@ export function addBulkCommands(program: Command, start: Start): void {
 
   const restore = program
     .command('restore')
-    .argument('<key>', 'key of the flag')
+    .argument('<key>', 'flag key')
     .description('restore a deleted flag')
     .addOption(reasonOption())
   talking(restore, 'namespace').action(

@@ -46,11 +46,11 @@ interface RolloutOptions {
 export function addRolloutCommand(program: Command, start: Start): void {
   const rollout = program
     .command('rollout')
-    .argument('<key>', 'key of the flag')
+    .argument('<key>', 'flag key')
     .description('set the percentage of users who get a variation')
     .argument(
       '<percentages...>',
-      '0 to 100 in steps of 0.01, or one for each variation, like red=10 blue=90; users keep the variation when its percentage grows',
+      '0 to 100 in steps of 0.01, or one per variation, like red=10 blue=90; raising it never takes the variation away from a user',
     )
     .option('--variation <name>', 'default: on, or the one with the value true')
     .addOption(
@@ -59,8 +59,14 @@ export function addRolloutCommand(program: Command, start: Start): void {
         .conflicts('keepExisting'),
     )
     .option('--by <attribute>', 'split by this attribute, such as company; default: by user', parseList)
-    .option('--algorithm <name>', 'hash for SDKs of flagd, goff, launchdarkly or unleash; flags by default')
-    .option('--keep-existing [attribute]', 'existing users keep theirs: by a date, or by default "assigned"')
+    .option(
+      '--algorithm <name>',
+      'bucketing algorithm: flags (default), or flagd, goff, launchdarkly or unleash for their SDKs',
+    )
+    .option(
+      '--keep-existing [attribute]',
+      'let existing users keep their variation, based on a date attribute or on "assigned" (the default)',
+    )
     .addOption(reasonOption())
   talking(rollout, 'namespace', 'environment').action(
     start(async (session, key: string, parts: readonly string[], options: RolloutOptions) => {
@@ -147,10 +153,10 @@ const firstVariations: Partial<Record<FlagType, Readonly<Record<string, unknown>
 export function addCreateCommand(program: Command, start: Start): void {
   const create = program
     .command('create')
-    .argument('<key>', 'key of the flag')
-    .description('create a flag, disabled unless --on is set')
+    .argument('<key>', 'flag key')
+    .description('create a flag, which is off unless you pass --on')
     .addOption(
-      new Option('--type <type>', 'type of the variations (default: that of their values)').choices([
+      new Option('--type <type>', 'variation type (default: inferred from the values)').choices([
         'boolean',
         'string',
         'number',
@@ -198,7 +204,9 @@ export function addCreateCommand(program: Command, start: Start): void {
         body: JSON.stringify(body),
       } as const
       if (key.includes(' '))
-        warn(`the key has spaces, which URLs and code escape. ${key.toLowerCase().replaceAll(' ', '-')} has none`)
+        warn(
+          `avoid spaces in keys, because URLs and code have to escape them. Try ${key.toLowerCase().replaceAll(' ', '-')}`,
+        )
       const flag = await api.request(request)
       const state = on ? ' and switched it on' : ''
       await print(flag, () => `Created ${key}${state}.\n${warningsOf(flag)}`)
@@ -210,7 +218,7 @@ export function addCreateCommand(program: Command, start: Start): void {
 function variationsIn(settings: readonly string[], warn: Warn): readonly [name: string, text: string][] {
   const found = settings.map((setting): [string, string] => {
     const split = splitSetting(setting)
-    if (split === undefined) throw new UsageError(`A variation is like big=100, not ${setting}.`)
+    if (split === undefined) throw new UsageError(`Expected a variation like big=100, not ${setting}.`)
     return split
   })
   const names = found.map(([name]) => name)
@@ -229,9 +237,9 @@ function typeOf(variations: readonly [name: string, text: string][], warn: Warn)
   // A shell removes the quotes of {"a":1} outside of single quotes.
   const broken = texts.find((text) => text.startsWith('{') && text.endsWith('}') && text.includes(':'))
   const isNumber = (text: string) => /^[-+]?\d+(?:[.,]\d+)?$/.test(text)
-  if (broken !== undefined) warn(`${broken} is a text, not JSON. Enclose JSON in single quotes`)
-  else if (texts.every(isNumber)) warn('the variations are texts. For numbers, add --type number')
+  if (broken !== undefined) warn(`${broken} is a string, not JSON. Enclose JSON in single quotes`)
+  else if (texts.every(isNumber)) warn('the variations are strings. For numbers, add --type number')
   else if (texts.every((text) => /^(?:true|false)$/i.test(text)))
-    warn('the variations are texts. For booleans, add --type boolean')
+    warn('the variations are strings. For booleans, add --type boolean')
   return type
 }

@@ -33,7 +33,7 @@ export function addFlagCommands(program: Command, start: Start): void {
     .addOption(
       new Option(
         '--for <format>',
-        'only flags that clients of flagd, goff, launchdarkly or unleash do not receive, with the reason',
+        'list the flags that flagd, goff, launchdarkly or unleash SDKs cannot use, and why',
       ).conflicts(['prefix', 'tag']),
     )
   talking(list, 'namespace', 'environments').action(
@@ -44,7 +44,7 @@ export function addFlagCommands(program: Command, start: Start): void {
         const { omitted } = (await api.request({ method: 'GET', path: '/export/omitted', query })) as OmittedFlags
         const rows = omitted.map(({ key, reason }) => [key, reason])
         return print({ omitted }, () =>
-          rows.length > 0 ? formatTable([['FLAG', 'REASON'], ...rows]) : `Clients of ${format} receive all flags.\n`,
+          rows.length > 0 ? formatTable([['FLAG', 'REASON'], ...rows]) : `${format} clients receive all flags.\n`,
         )
       }
       const flags = await readPages<Flag>(api, 'flags', { namespace, prefix, tag })
@@ -58,7 +58,7 @@ export function addFlagCommands(program: Command, start: Start): void {
     }),
   )
 
-  const get = program.command('get').argument('<key>', 'key of the flag').description('show a flag with all properties')
+  const get = program.command('get').argument('<key>', 'flag key').description("show a flag's full definition")
   talking(get, 'namespace', 'environment').action(
     start(async (session, key: string) => {
       const { api, namespace, environment, print } = session
@@ -72,7 +72,7 @@ export function addFlagCommands(program: Command, start: Start): void {
 
   const remove = program
     .command('delete')
-    .argument('<keys...>', 'keys of the flags')
+    .argument('<keys...>', 'flag keys')
     .description('delete flags; restore brings them back')
     .addOption(reasonOption())
     .option('--yes', 'skip the confirmation')

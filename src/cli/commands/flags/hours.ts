@@ -22,7 +22,7 @@ interface HoursOptions {
 export function addHoursCommand(program: Command, start: Start): void {
   const hours = program
     .command('hours')
-    .argument('<key>', 'key of the flag')
+    .argument('<key>', 'flag key')
     .argument('[hours]', 'such as 09:00-17:00 (default: the whole day)')
     .description('serve the off variation outside weekly hours')
     .option('--days <names>', 'such as mon-fri or sat,sun (default: every day)')
@@ -62,7 +62,8 @@ function daysIn(text: string): readonly string[] {
       .split(/ ?[-\u2013] ?/)
       .map((name) => dayNames.findIndex((day) => name.length > 2 && day.startsWith(name)))
     const [first = -1, last = first] = ends
-    if (ends.length > 2 || ends.includes(-1)) throw new UsageError(`Days are like mon,tue or mon-fri, not ${range}.`)
+    if (ends.length > 2 || ends.includes(-1))
+      throw new UsageError(`Expected days like mon,tue or mon-fri, not ${range}.`)
     const length = ((last - first + 7) % 7) + 1
     return Array.from({ length }, (_, index) => weekdays[(first + index) % 7] as string)
   })

@@ -43,7 +43,7 @@ export function editing(program: Command, name: string, description: string): Co
 /** `set` and `tag`, which change one flag or several in one write. */
 export function addPatchCommands(program: Command, start: Start): void {
   const set = editing(program, 'set', 'change properties of flags')
-    .argument('<key>', 'key of the flag; further keys can follow')
+    .argument('<key>', 'flag key, optionally followed by more keys')
     .argument('<settings...>', 'like owner=payments or offVariation=off; owner= removes it')
     .usage('[options] <keys...> <settings...>')
   talking(set, 'namespace', 'environment').action(
@@ -71,15 +71,15 @@ export function addPatchCommands(program: Command, start: Start): void {
     }),
   )
 
-  const tag = editing(program, 'tag', 'add and remove tags of flags')
-    .argument('<keys...>', 'keys of the flags')
+  const tag = editing(program, 'tag', 'add or remove flag tags')
+    .argument('<keys...>', 'flag keys')
     .option('--add <names...>', 'add tags')
     .option('--remove <names...>', 'remove tags')
   talking(tag, 'namespace').action(
     start(async (session, keys: readonly string[], { add = [], remove = [], ...options }: TagOptions) => {
       const added = add.flatMap(parseList)
       const removed = remove.flatMap(parseList)
-      if (added.length + removed.length === 0) throw new UsageError('Set --add or --remove to tags.')
+      if (added.length + removed.length === 0) throw new UsageError('Pass the tags with --add or --remove.')
       await editFlags(session, keys, async (flags, conditional) => {
         const tagsOf = ({ tags = [] }: Flag) =>
           [...new Set([...tags, ...added])].filter((name) => !removed.includes(name))

@@ -7,9 +7,9 @@ import { reasonOption, type Start, scopeOptions, talking } from '../../connectio
 export function addRenameCommand(program: Command, start: Start): void {
   const command = program
     .command('rename')
-    .argument('<old>', 'key of the flag')
+    .argument('<old>', 'flag key')
     .argument('<new>', 'new key')
-    .description('rename a flag. All users keep their variation, and the old key names the flag until you delete it')
+    .description('rename a flag; users keep their variation, and the old key works as an alias until you delete it')
     .addOption(reasonOption())
   talking(command, 'namespace').action(
     start(async (session, old: string, to: string, { reason }: { readonly reason?: string }) => {
@@ -26,7 +26,7 @@ export function addRenameCommand(program: Command, start: Start): void {
       await print(renamed, () =>
         [
           `Renamed ${old} to ${to}${others}.`,
-          `${old} still works: it serves the same, and changes of it apply to ${to}.`,
+          `${old} still works as an alias: it returns the same results, and changes to it apply to ${to}.`,
           `Delete it when no application uses it: flags-mesh usage ${old}${scopeOptions(session)}`,
           '',
         ].join('\n'),

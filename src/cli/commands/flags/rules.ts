@@ -35,13 +35,9 @@ Example: release to your staff first
 export function addRuleCommands(program: Command, start: Start): void {
   const rule = program.command('rule').description('show and change targeting rules')
   const about = (name: string, description: string) =>
-    talking(
-      rule.command(name).argument('<flag>', 'key of the flag').description(description),
-      'namespace',
-      'environment',
-    )
+    talking(rule.command(name).argument('<flag>', 'flag key').description(description), 'namespace', 'environment')
 
-  about('list', 'show the rules of a flag, in their order').action(
+  about('list', "list a flag's rules in order").action(
     start(async (session, key: string) => {
       const rules = await read(session, key)
       const numbered = await Promise.all(rules.map(async (one, index) => `# ${index + 1}\n${await yamlOf([one])}`))
@@ -49,10 +45,10 @@ export function addRuleCommands(program: Command, start: Start): void {
     }),
   )
 
-  about('add', 'add a rule; the first matching rule decides')
+  about('add', 'add a rule; the first one that matches applies')
     .requiredOption('--if <conditions...>', 'such as "country in DE,AT" or "segment beta", or JSON; all must match')
     .requiredOption('--serve <variation>', 'what the rule serves')
-    .option('--id <name>', 'id in evaluations and for rule remove')
+    .option('--id <name>', 'rule ID, shown in evaluations and used by rule remove')
     .option('--first', 'insert before the other rules')
     .addOption(onlyOption())
     .addHelpText('after', example)
@@ -86,7 +82,7 @@ export function addRuleCommands(program: Command, start: Start): void {
     )
 
   about('remove', 'remove a rule')
-    .argument('<rule>', 'number or id from flags-mesh rule list')
+    .argument('<rule>', 'number or ID from flags-mesh rule list')
     .addOption(reasonOption())
     .action(
       start((session, named: string, id: string, { reason }: { reason?: string }) =>

@@ -37,7 +37,7 @@ export function addSegmentCommands(program: Command, start: Start): void {
   const segments = program.command('segments').description('list, show and change segments')
   const list = segments
     .command('list', { isDefault: true })
-    .argument('[key]', 'show this segment with all properties')
+    .argument('[key]', "show this segment's full definition")
     .description('list the segments')
   talking(list, 'namespace').action(
     start(async (session, key: string | undefined) => {
@@ -47,7 +47,7 @@ export function addSegmentCommands(program: Command, start: Start): void {
       await session.print({ segments: found }, () => segmentTable(found))
     }),
   )
-  const keyText = 'key of the segment; a new one is created'
+  const keyText = 'segment key; the segment is created if necessary'
   addSetCommand(segments.command('set').usage('[options] <key>').argument('[key]', keyText), start)
   addSetCommand(program.command('segment').argument('<key>', keyText), start)
   const help = segments.command('help').argument('[command]').description('display help for command')
@@ -81,9 +81,9 @@ async function showNamesake(session: Session, key: string): Promise<boolean> {
 
 function addSetCommand(command: Command, start: Start): void {
   command
-    .description('set the users that a segment includes, by id or by condition, or delete it')
-    .option('--users <file>', 'replace all of them by those in a file, one per line; - is standard input')
-    .option('--column <name>', 'with --users: the column of a table, such as user_id')
+    .description("set a segment's users by ID or by condition, or delete the segment")
+    .option('--users <file>', 'replace the users with those in a file, one per line (- for stdin)')
+    .option('--column <name>', 'with --users: the table column to read, such as user_id')
     .option('--by <attribute>', 'with --users: the lines are values of this attribute, such as tenant')
     .option('--if <conditions...>', 'include the users that match, such as "country in DE,AT"; all must match')
     .option('--add <users...>', 'add users')
@@ -103,7 +103,7 @@ function addSetCommand(command: Command, start: Start): void {
         throw new UsageError(`--${by === undefined ? 'column' : 'by'} needs --users FILE.`)
       if ([file, add ?? remove, options.delete, options.if].filter((given) => given !== undefined).length !== 1)
         throw new UsageError(
-          `Set --users to a file, or --add and --remove to users, or --if to a condition, or --delete. To show the segment, run flags-mesh segments ${key}.`,
+          `Pass --users FILE, --add USER, --remove USER, --if CONDITION or --delete. To show the segment, run flags-mesh segments ${key}.`,
         )
       const query = { namespace, reason }
       const path = pathOf('segments', key)

@@ -24,10 +24,10 @@ export function addSwitchCommands(program: Command, start: Start): void {
       name,
       `turn flags ${name}${enabled ? '' : ', so that all users get their off variation'}`,
     )
-      .argument('<keys...>', 'keys of the flags')
+      .argument('<keys...>', 'flag keys')
       .addOption(formerYesOption())
       .option('--at <time>', `turn them ${name} at this time, such as 2027-01-31T10:00:00Z or +2h`, parseLater)
-    const hold = 'also stop rollouts, and keep the flags off against apply, imports, rollbacks and undo'
+    const hold = 'kill switch: also stop rollouts, and keep the flags off through apply, imports, rollbacks and undo'
     if (!enabled) command.addOption(new Option('--hold', hold).conflicts('at'))
     talking(command, 'namespace', 'environment').action(
       start(async (session, named: readonly string[], options: SwitchOptions) => {
@@ -63,7 +63,7 @@ async function writeSwitches(
   await patch(session, patches, { ...options, environment, message, details, switched: { enabled, isPartial } })
 }
 
-const holdText = ' Only flags-mesh on, release --resume or apply --turn-on ends this.'
+const holdText = ' To turn it back on, use flags-mesh on, release --resume or apply --turn-on.'
 
 /** Names the emergencies that `on` ends. */
 async function endedStopsText(session: Session, flags: readonly Flag[]): Promise<string> {

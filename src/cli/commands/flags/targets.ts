@@ -23,12 +23,12 @@ interface TargetOptions {
 export function addTargetCommand(program: Command, start: Start): void {
   const command = program
     .command('target')
-    .description('serve a variation to single users, before all rules')
-    .argument('<key>', 'key of the flag')
+    .description('serve a variation to individual users, ahead of all rules')
+    .argument('<key>', 'flag key')
     .argument('<users...>', 'their targeting keys')
-    .option('--serve <variation>', 'variation that they receive')
+    .option('--serve <variation>', 'variation to serve them')
     .addOption(onlyOption().conflicts('remove'))
-    .option('--remove', 'remove them from the targets, so that the rules decide')
+    .option('--remove', 'stop targeting them, so that the rules apply again')
     .option('--by <attribute>', 'identify them by another attribute', 'targetingKey')
     .addOption(reasonOption())
   talking(command, 'namespace', 'environment').action(

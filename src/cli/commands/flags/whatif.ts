@@ -28,10 +28,10 @@ interface Outcome {
 export function addWhatIfCommand(program: Command, start: Start): void {
   const command = program
     .command('whatif')
-    .argument('<key>', 'key of the flag')
+    .argument('<key>', 'flag key')
     .argument('<settings...>', 'the changes, such as offVariation=on')
-    .requiredOption('--contexts <file>', 'JSON file with a list of contexts, or one per line; - is standard input')
-    .description('list users who would get another variation after a change; writes nothing')
+    .requiredOption('--contexts <file>', 'JSON or JSON Lines file of contexts, or - for stdin')
+    .description('preview which users would get a different variation after a change')
   talking(command, 'namespace', 'environment').action(
     start(async (session, key: string, settings: readonly string[], { contexts: file }: { contexts: string }) => {
       const { api, namespace, environment, print } = session

@@ -17,8 +17,8 @@ interface TypesOptions {
 export function addTypesCommand(program: Command, start: Start): void {
   const command = program
     .command('types')
-    .argument('[file]', 'output file; - is standard output', 'flags.d.ts')
-    .description('write the flags as TypeScript types for FlagsClient<Flags>')
+    .argument('[file]', 'output file, or - for stdout', 'flags.d.ts')
+    .description('generate TypeScript types for FlagsClient<Flags>')
     .option('--prefix <text>', 'only flags whose keys have this prefix')
     .option('--tag <name>', 'only flags with this tag')
     .option('--check', 'only check; exit code 1 if the file is outdated')

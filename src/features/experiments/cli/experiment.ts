@@ -23,8 +23,8 @@ export function addExperimentCommand(program: Command, start: Start): void {
   const experiment = program
     .command('experiment')
     .description('show the results of an experiment (A/B test), or start, change or end it')
-    .argument('<key>', 'key of the flag')
-    .option('--event <names...>', 'start with the events that should become more frequent')
+    .argument('<key>', 'flag key')
+    .option('--event <names...>', 'start an experiment with the events that you want to increase')
     .option('--control <variation>', 'compare with this variation (default: the off variation)')
     .option('--end', 'end the experiment')
     .addOption(reasonOption())

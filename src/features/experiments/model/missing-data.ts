@@ -84,7 +84,7 @@ export function leftOutOf({ subjects = 0, leftOut }: Received): Cause | undefine
 
 function causeOf({ subjects, unserved, events }: Received, used: Evaluated, isSplit: boolean): Cause | undefined {
   if (subjects === undefined) {
-    const message = `Not counted: the mesh already compares the maximum of ${sampledVariationsMax} variations. End another experiment or rollout.`
+    const message = `Not counted: the cluster already compares the maximum of ${sampledVariationsMax} variations. End another experiment or rollout.`
     return used.evaluations >= evaluationsMin ? { missing: 'exposures', message } : undefined
   }
   if (subjects === 0) {
@@ -109,13 +109,13 @@ function unexposed(events: Received['events'], { evaluations, clients }: Evaluat
   if (evaluations >= evaluationsMin)
     return {
       missing: 'exposures',
-      message: `${evaluations} evaluations${by}, but no client reported which user got which variation. SDKs of Unleash and providers of flagd cannot report it.`,
+      message: `${evaluations} evaluations${by}, but no client reported which user got which variation. Unleash SDKs and flagd providers cannot report it.`,
     }
   const arriving = events.find(({ arrives }) => arrives)
   if (!arriving) return undefined
   return {
     missing: 'exposures',
-    message: `The event "${arriving.name}" arrives, but no application has evaluated this flag since its last change. Providers of flagd do not report their evaluations.`,
+    message: `The event "${arriving.name}" arrives, but no application has evaluated this flag since its last change. Note that flagd providers do not report their evaluations.`,
   }
 }
 

@@ -114,7 +114,7 @@ export class OutcomeTracker implements OutcomeObserver {
     const about = { flag, experiment, environment }
     const report = reportExperiment(about, comparison, sample ?? new ComparisonSample(comparison), nowMs)
     if (sample) return report
-    const verdict = `Not counted: the mesh already compares the maximum of ${sampledVariationsMax} variations. End another experiment.`
+    const verdict = `Not counted: the cluster already compares the maximum of ${sampledVariationsMax} variations. End another experiment.`
     return { ...report, verdict }
   }
 

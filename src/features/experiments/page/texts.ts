@@ -14,7 +14,7 @@ export const experimentTexts = {
     `Difference: ${difference} (between ${low} and ${high}).`,
   differenceHead: 'Difference',
   points: 'points',
-  wait: 'Wait for a full week, because behavior depends on the day.',
+  wait: 'Wait for a full week, because people behave differently on different days.',
   serve: (variation: string) => `Give everyone “${variation}”`,
   serveText: (variation: string, environment: string) =>
     `All users in ${environment} without a matching rule will get the variation ${variation}.`,
@@ -39,10 +39,10 @@ export const experimentTexts = {
   needsRollout: (environment: string) =>
     `An experiment needs a percentage rollout. This flag has none in ${environment}.`,
   start: 'Start experiment',
-  started: (key: string) => `Experiment of ${key} saved`,
+  started: (key: string) => `Saved the experiment on ${key}`,
   edit: 'Edit experiment',
   save: 'Save experiment',
   end: 'End experiment',
-  ended: (key: string) => `Experiment of ${key} ended`,
+  ended: (key: string) => `Ended the experiment on ${key}`,
   sendHeading: 'Report the event in your code',
 } as const

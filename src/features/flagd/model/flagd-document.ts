@@ -54,14 +54,14 @@ export function resolveReferences(
   function follow(name: string, at: string, depth: number): Json {
     const known = Object.hasOwn(evaluators, name) ? evaluators[name] : undefined
     if (known !== undefined && depth <= referenceDepthMax) return resolve(known, joinPath('$evaluators', name), depth)
-    const why = known === undefined ? 'which does not exist' : 'from which evaluators lead on in a circle or too far'
+    const why = known === undefined ? 'which does not exist' : 'whose evaluators are circular or nested too deeply'
     // Reports each name once, because a faulty evaluator can be used in many places.
     if (!wrong.has(name)) wrong.set(name, { path: at, message: `names the evaluator "${name}", ${why}` })
     return null
   }
 
   const resolved = resolve(expression, path, 0)
-  if (room < 0) wrong.set('', { path, message: 'becomes too large when its evaluators are put in their places' })
+  if (room < 0) wrong.set('', { path, message: 'becomes too large once its evaluators are expanded' })
   issues.push(...wrong.values())
   return resolved
 }

@@ -32,13 +32,13 @@ export function addFloodCommand(program: Command, start: Start, env: NodeJS.Proc
   const command = program
     .command('flood')
     .description('generate load on every node and report the results')
-    .option('--discover', 'find the mesh by multicast, with the settings of a node (FLAGS_CLUSTER, FLAGS_MESH_KEY …)')
+    .option('--discover', 'discover the cluster by multicast, using node settings (FLAGS_CLUSTER, FLAGS_MESH_KEY …)')
     .option('--seeds <urls>', 'URLs of known nodes (default: --url)')
     .addOption(new Option('--route <names...>', 'kinds of evaluation').choices(floodRoutes).default(['evaluate']))
     .option('--contexts <file>', 'JSON file with a list of contexts, or one per line (default: generated)')
-    .option('--rate <number>', 'requests per second to all nodes together (default: unlimited)', positive)
+    .option('--rate <number>', 'total requests per second across all nodes (default: unlimited)', positive)
     .option('--seconds <number>', 'duration', positive, 10)
-    .option('--connections <number>', 'connections to all nodes together', positive, 64)
+    .option('--connections <number>', 'total connections across all nodes', positive, 64)
     .option('--threads <number>', 'sending threads', positive, Math.max(1, availableParallelism() - 1))
     .option('--report <file>', 'write an HTML page with charts')
   talking(command, 'namespace', 'environment').action(
@@ -71,7 +71,7 @@ async function trafficOf({ api, namespace, environment }: Session, { route, cont
   const { flags } = (await api.request({ method: 'GET', path: '/flags', query: { namespace } })) as {
     readonly flags: readonly { readonly key: string }[]
   }
-  if (flags.length === 0) throw new CommandError('The mesh has no flags. Create one with flags-mesh create.')
+  if (flags.length === 0) throw new CommandError('The cluster has no flags. Create one with flags-mesh create.')
   const subjects = contexts === undefined ? madeUpContexts() : await readContexts(contexts)
   return requestsOf({ routes: route, flags: flags.map(({ key }) => key), contexts: subjects, namespace, environment })
 }
@@ -81,11 +81,11 @@ async function discover(env: NodeJS.ProcessEnv): Promise<string> {
   if (multicast === null) throw new UsageError('FLAGS_MULTICAST is off. Set --url to a node.')
   const url = await findNode({ cluster, keyring: meshKeyring, group: multicast, host }, hearMs)
   if (url !== null) return url
-  throw new CommandError(`Cannot find a node of the mesh "${cluster}" in this network. Set --url to a node.`)
+  throw new CommandError(`Cannot find the cluster "${cluster}" on this network. Set --url to a node.`)
 }
 
 function positive(text: string): number {
   const number = Number(text)
   if (number >= 1 && Number.isFinite(number)) return number
-  throw new UsageError(`The value must be a number from 1, not ${text}.`)
+  throw new UsageError(`The value must be at least 1, not ${text}.`)
 }

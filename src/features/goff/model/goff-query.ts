@@ -81,7 +81,7 @@ class QueryReader {
 
   end(): void {
     const token = this.#tokens[this.#next]
-    if (token) throw new QueryError(`goes on at character ${token.at + 1} after its end`)
+    if (token) throw new QueryError(`has unexpected text at character ${token.at + 1}`)
   }
 
   query(depth: number): Condition {
@@ -121,12 +121,12 @@ class QueryReader {
     if (this.#comparisons > conditionsMax) throw new QueryError(`has more than ${conditionsMax} comparisons`)
     const token = this.#take('an attribute')
     if (token.kind !== 'word' || reserved.has(token.text.toLowerCase()))
-      throw new QueryError(`has at character ${token.at + 1} no name of an attribute`)
+      throw new QueryError(`needs an attribute name at character ${token.at + 1}`)
     const attribute = token.text === 'key' ? 'targetingKey' : token.text
     if (this.#skipWord('pr')) return alwaysThere(attribute) ? always : { attribute, op: 'exists' }
     const word = this.#take('an operator')
     const op = operators.get(word.text.toLowerCase())
-    if (!op) throw new QueryError(`has at character ${word.at + 1} no operator`)
+    if (!op) throw new QueryError(`needs an operator at character ${word.at + 1}`)
     const values = op === 'goff:in' ? this.#list() : [this.#take('a value')]
     return adapted(comparisonOf(attribute, op, values))
   }
@@ -215,7 +215,7 @@ const ofTexts: ReadonlySet<GoffOperator> = new Set(['goff:co', 'goff:sw', 'goff:
 
 function comparisonOf(attribute: string, op: GoffOperator, values: readonly Token[]): Condition {
   const [{ kind, text, at }] = values as [Token, ...Token[]]
-  const senseless = new QueryError(`compares at character ${at + 1} what this operator does not compare`)
+  const senseless = new QueryError(`has a value at character ${at + 1} that this operator cannot compare`)
   if (values.some((value) => value.kind !== kind)) throw new QueryError('has a list of values of several types')
   switch (kind) {
     case 'text':
@@ -251,6 +251,6 @@ function wordComparison(attribute: string, op: GoffOperator, text: string, sense
 
 function wholeOf({ text, at }: Token): number {
   const number = Number(text)
-  if (!Number.isSafeInteger(number)) throw new QueryError(`has at character ${at + 1} a number that is too large`)
+  if (!Number.isSafeInteger(number)) throw new QueryError(`has a number at character ${at + 1} that is too large`)
   return number
 }

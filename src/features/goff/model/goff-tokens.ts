@@ -26,7 +26,7 @@ export function tokensOf(query: string): Token[] {
   let at = skip(query, 0)
   while (at < query.length) {
     const token = tokenAt(query, at)
-    if (!token) throw new QueryError(`has at character ${at + 1} what is no part of a query`)
+    if (!token) throw new QueryError(`has invalid syntax at character ${at + 1}`)
     tokens.push(token)
     at = skip(query, at + token.text.length)
   }

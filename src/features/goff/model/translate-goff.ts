@@ -193,7 +193,7 @@ class FlagTranslation {
   #toMs(date: string): number {
     const ms = parseInstant(date)
     if (ms === undefined)
-      this.#issue('', `has a date that is none: "${date.slice(0, 40)}" must be like 2026-01-31T12:00:00Z`)
+      this.#issue('', `has an invalid date: "${date.slice(0, 40)}" must be like 2026-01-31T12:00:00Z`)
     return ms ?? 0
   }
 

@@ -161,13 +161,13 @@ function projectIn(body: unknown, expected: Expected): LdProject {
 }
 
 const kind =
-  'a document of LaunchDarkly: {"flags": {…}, "segments": {…}} of /sdk/latest-all, or {"items": […]} of /api/v2/flags/PROJECT?summary=0'
+  'a LaunchDarkly document: {"flags": {…}, "segments": {…}} from /sdk/latest-all, or {"items": […]} from /api/v2/flags/PROJECT?summary=0'
 
 /** Documents of LaunchDarkly that contain no rules. */
 function unusableIssues(body: Readonly<Record<string, unknown>>) {
   if ('flagsState' in body) {
     const message =
-      'This file of ldcli contains values for one context, but no rules. Import the response of /sdk/latest-all, or use flags-mesh import --from launchdarkly.'
+      'This ldcli file contains values for one context, but no rules. Import the response of /sdk/latest-all, or use flags-mesh import --from launchdarkly.'
     return [{ path: 'flagsState', message }]
   }
   const items = Array.isArray(body.items) ? (body.items as unknown[]) : []

@@ -19,12 +19,16 @@ export interface GuardOptions {
 /** Adds the options that say when a guard acts, and how. */
 export function withGuardOptions(command: Command): Command {
   return command
-    .option('--worse-by <percent>', 'tolerate this much more of the event, such as 20% (default: none)', parseTolerance)
+    .option(
+      '--worse-by <percent>',
+      'how much worse the event rate may get, such as 20% (default: none)',
+      parseTolerance,
+    )
     .addOption(
-      new Option('--better <direction>', 'up for events that users should have (default: down)').choices([
-        'down',
-        'up',
-      ]),
+      new Option(
+        '--better <direction>',
+        'up for events that you want more of, such as purchases (default: down)',
+      ).choices(['down', 'up']),
     )
     .addOption(
       new Option('--then <action>', 'turn the flag off, or pause its steps (default: off)').choices(['off', 'pause']),

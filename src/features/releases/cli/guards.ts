@@ -37,8 +37,8 @@ interface Guarded {
 export function addGuardCommands(program: Command, start: Start): void {
   const guards = program
     .command('guards')
-    .description('show what the guards of a rollout have seen, or add and remove one')
-    .argument('<key>', 'key of the flag')
+    .description("show what a rollout's guards have seen, or add or remove a guard")
+    .argument('<key>', 'flag key')
   talking(guards, 'namespace', 'environment').action(start(showGuards))
 
   const changing = (name: string, description: string, change: typeof addGuard) => {
@@ -46,7 +46,7 @@ export function addGuardCommands(program: Command, start: Start): void {
       .command(name)
       .description(description)
       .usage('[options] <key> --event <name>')
-      .argument('[key]', 'key of the flag')
+      .argument('[key]', 'flag key')
       .option('--event <name>', 'an event that services report, such as error')
       .addOption(reasonOption())
     return talking(command, 'namespace', 'environment').action(

@@ -62,15 +62,15 @@ export function addReleaseCommand(program: Command, start: Start): void {
   const release = program
     .command('release')
     .description('start a guarded rollout: release a flag in steps, and stop it if errors increase')
-    .argument('<key>', 'key of the flag')
+    .argument('<key>', 'flag key')
     .option(
       '--steps <percentages...>',
-      'the first applies immediately (default: 5 25 50 100, from the current percentage on)',
+      'the first applies immediately (default: 5 25 50 100, starting at the current percentage)',
     )
     .option('--every <time>', 'time between the steps, such as 30m or 1d (default: 1h)', parseInterval)
     .option(
       '--min-users <number>',
-      'each step also waits until this number of users has had the feature in it (default: 0)',
+      'also hold each step until this many users have had the feature during it (default: 0)',
       parseCount,
     )
     .option(
@@ -82,8 +82,8 @@ export function addReleaseCommand(program: Command, start: Start): void {
   withGuardOptions(release)
     .option('--variation <name>', 'the variation to release (default: on, or the only new one)')
     .option('--by <attribute>', 'split by this attribute, such as company (default: by user)')
-    .addOption(new Option('--algorithm <name>', 'hash for the SDKs of another server').choices(rolloutAlgorithms))
-    .option('--resume', 'continue after a guard, an alert, a pause or off --hold, with the former steps and interval')
+    .addOption(new Option('--algorithm <name>', 'bucketing algorithm, for third-party SDKs').choices(rolloutAlgorithms))
+    .option('--resume', 'continue after a pause or a kill switch, with the same steps and interval')
     .addOption(new Option('--next', 'take the next step of a running release now').conflicts(planOptions))
     .option('--dry-run', 'show the plan without starting it')
     .option('--yes', 'skip the confirmation')
@@ -137,7 +137,7 @@ async function runRelease(session: Session, named: string, options: ReleaseOptio
   const replaced = describeNextStep(flag, environment, Date.now(), utcTime)
   if (replaced !== undefined) warn(`this plan replaces the schedule of ${key}, whose next step is ${replaced}`)
   if (options.resume && !steps && !formerPace(log, environment, plan.variation))
-    warn('the history has no earlier steps, so the plan has the usual ones. Choose others with --steps')
+    warn('the history has no earlier steps, so the plan uses the default ones. Choose others with --steps')
   if (plan.guards.length === 0) warn('no guard watches this release. Add one, such as --guard error')
   await warnOfEvents(
     session,

@@ -34,7 +34,7 @@ export function addRolloutsCommand(program: Command, start: Start): void {
   const rollouts = program
     .command('rollouts')
     .alias('releases')
-    .description('follow the releases: percentage, next step and guards, with the stopped ones first')
+    .description("show each release's percentage, next step and guards, stopped releases first")
   talking(rollouts, 'namespace', 'environments').action(
     start(async (session) => {
       const { api, namespace, environment, print } = session

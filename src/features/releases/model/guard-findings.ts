@@ -46,12 +46,12 @@ export function findingName({ event, variation }: GuardFinding, all: readonly Gu
   return all.some((other) => other.variation !== variation) ? `${event} with ${variation}` : event
 }
 
-/** Compares the rates: `23% of the users with on had the event error (128 of 556), and 2.9% with off (38 of 1,300)`. */
+/** Compares the rates: `error rate: 23% with on (128 of 556), 2.9% with off (38 of 1,300)`. */
 export function describeRates(finding: Pick<GuardFinding, 'event' | 'variation' | 'against' | 'served' | 'control'>) {
   const { event, variation, against, served, control } = finding
   const rate = ({ n, x }: Outcomes) => `${n === 0 ? 0 : Number(((100 * x) / n).toPrecision(2))}%`
   const counts = ({ n, x }: Outcomes) => `(${x.toLocaleString('en')} of ${n.toLocaleString('en')})`
-  return `${rate(served)} of the users with ${variation} had the event ${event} ${counts(served)}, and ${rate(control)} with ${against} ${counts(control)}`
+  return `${event} rate: ${rate(served)} with ${variation} ${counts(served)}, ${rate(control)} with ${against} ${counts(control)}`
 }
 
 /** Events that a warning offers instead. */

@@ -194,7 +194,7 @@ export function defaultPace(log: readonly LoggedFlag[], environment: string, var
 function checkSteps(steps: readonly number[], current: number): void {
   const [first] = steps
   if (first === undefined || !areGrowing(steps))
-    throw new ReleaseError(`The steps must grow, such as ${usualPace.steps.join(' ')}.`)
+    throw new ReleaseError(`The steps must increase, such as ${usualPace.steps.join(' ')}.`)
   if (first < current)
     throw new ReleaseError(
       `The rollout is at ${current}%, so users would lose the feature. Begin with ${current} or more.`,

@@ -96,7 +96,7 @@ export class WaitingReleases {
     const { outOfReach, rules } = this.#deps
     if (outOfReach() > 0) return [`${counted(outOfReach(), 'unreachable node')} (see flags-mesh members)`]
     const clocksDiffer = rules.peers().some(({ clockOffsetMs }) => Math.abs(clockOffsetMs ?? 0) > clockOffsetMsMax)
-    return clocksDiffer ? ['equal clocks of the nodes (see flags-mesh members)'] : []
+    return clocksDiffer ? ["the nodes' clocks to agree (see flags-mesh members)"] : []
   }
 
   #stateOf(places: readonly Compared[], nowMs: number): WaitingRelease | undefined {
@@ -124,7 +124,7 @@ export class WaitingReleases {
       ...(serving.some(({ environment }) => this.#deps.isFrozen(flag.namespace, environment))
         ? ['the end of the freeze']
         : []),
-      ...(isHeld ? ['the end of its stop'] : []),
+      ...(isHeld ? ['its kill switch to be released'] : []),
       ...this.meshObstacles(),
     ])
     return { id, flag, environment: owner, dueMs: Math.max(startMs, ...switchedMs) + everyMs, users, lacks: [...lacks] }

@@ -13,8 +13,8 @@ export const guardTexts = {
   tolerance: 'By more than (%)',
   action: 'Action',
   actions: { off: 'Turn off the flag', pause: 'Pause the rollout' },
-  waits: 'The flag is off. The guard starts to count again when you turn it on.',
-  saved: (key: string) => `Guards of ${key} saved`,
+  waits: 'The flag is off. The guard starts counting again when you turn it on.',
+  saved: (key: string) => `Saved the guards for ${key}`,
 } as const
 
 /** The dialog that starts a release. */

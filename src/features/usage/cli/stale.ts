@@ -25,7 +25,7 @@ export function addStaleCommand(program: Command, start: Start): void {
     .description(
       'list finished releases, and flags that are unused, the same for all users, or past their removal date',
     )
-    .option('--days <number>', 'length of the period without evaluations', '30')
+    .option('--days <number>', 'how many days a flag must go without evaluations', '30')
     .option('--source <folders...>', 'list the lines of source code that contain the flag')
     .option('--fail', 'exit with code 1 if there are stale flags')
   talking(command, 'namespaces').action(
@@ -91,7 +91,8 @@ function describe(report: StaleReport, find: FindSource | undefined): string {
     isYoung ? `Evaluations are counted only since ${countedSince}. Use fewer --days.\n` : '',
     skipped ? `Not checked: ${skipped.join(', ')}. That takes read access to every environment there.\n` : '',
   ].join('')
-  if (partial) return `${rows.length === 0 ? '' : table}${notice}${partialNotice} The list can lack stale flags.\n`
+  if (partial)
+    return `${rows.length === 0 ? '' : table}${notice}${partialNotice} Some stale flags may be missing from the list.\n`
   return (
     (rows.length === 0 ? `No flag is stale${skipped ? ' in the namespaces that were checked' : ''}.\n` : table) + notice
   )

@@ -15,8 +15,8 @@ export function addUsageCommand(program: Command, start: Start): void {
   const usage = program
     .command('usage')
     .description('show how often a flag was evaluated, with which results and by which services')
-    .argument('<key>', 'key of the flag')
-    .option('--days <number>', 'length of the period', parseCount, 7)
+    .argument('<key>', 'flag key')
+    .option('--days <number>', 'period to report on', parseCount, 7)
   talking(usage, 'namespace', 'environment').action(
     start(async ({ api, namespace, environment, print }, key: string, { days }: { readonly days: number }) => {
       const path = pathOf('flags', key, 'usage')

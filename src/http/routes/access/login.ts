@@ -24,7 +24,7 @@ export function loginRoute(app: App, { callers }: Pick<RouteServices, 'callers'>
     handler(request, reply) {
       const { caller } = request
       if (!logins || !caller) throw new FlagsError('NOT_FOUND', 'This node requires no API key.')
-      if (caller.session) throw new FlagsError('INVALID', 'Sessions of people continue with POST /sign-in/renew.')
+      if (caller.session) throw new FlagsError('INVALID', 'To renew a sign-in session, use POST /sign-in/renew.')
       const nowMs = nodeTime.wallMs()
       // A token cannot extend itself.
       const untilMs = logins.read(secretOf(request) ?? '', nowMs)?.untilMs ?? nowMs + daySeconds * 1_000

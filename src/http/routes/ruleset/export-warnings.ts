@@ -29,9 +29,9 @@ export function warnOfExport(reply: FastifyReply, { namespace, at, newer, node, 
   const isMisspelled = namespace !== undefined && !ruleset.isUsed(namespace) && ruleset.namespaces().length > 0
   const warnings = [
     ...(isMisspelled ? [`no flag is in the namespace ${listOf([namespace])}, so check the spelling`] : []),
-    ...(isLate ? ['the export can lack changes of other nodes, because this one has lost its peers'] : []),
+    ...(isLate ? ['the export may be missing changes, because this node has lost its peers'] : []),
     ...(unreachable > 0
-      ? [`the export can lack changes of other nodes, because this one has lost ${unreachable} of its peers`]
+      ? [`the export may be missing changes, because this node has lost ${unreachable} of its peers`]
       : []),
     ...(own.length > 0
       ? [

@@ -18,7 +18,7 @@ export const flagWriteQuery = writeQuery.extend({
 /** The query of routes that apply merge patches. */
 export const flagPatchQuery = flagWriteQuery.extend({
   hold: trueOrFalse.describe(
-    'With `enabled: false`: a held stop. Rollouts stop, and only a write that asks to turn this flag on ends it',
+    'With `enabled: false`: the kill switch. Rollouts stop, and the flag stays off until a write explicitly turns it on',
   ),
 })
 

@@ -43,7 +43,7 @@ const importQuery = writeQuery.extend({
     .describe('With threeWay: the side that wins if both changed a setting'),
   dryRun: trueOrFalse.describe('Write nothing, and tell what would change. Needs only the role read'),
   keepUnset: trueOrFalse.describe('Keep the switch, rules and environments of flags that the document does not set'),
-  turnOn: trueOrFalse.describe('Turn flags on as the document says, even if they have a held stop'),
+  turnOn: trueOrFalse.describe('Turn flags on as the document says, even after their kill switch was used'),
   skipInvalid: trueOrFalse.describe('Leave out what is not valid, and list it in `skipped`'),
 })
 const importBody = z.looseObject({}).describe('{"flags": […], "segments": […]}, or the document of another format')

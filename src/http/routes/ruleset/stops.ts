@@ -16,7 +16,9 @@ import type { App } from '../../types.ts'
 
 const stopsQuery = z.strictObject({
   namespace,
-  environment: key.optional().describe('Only the stops that apply there, also those of default. Default: all'),
+  environment: key
+    .optional()
+    .describe('Only the stops that apply there, including those inherited from default. Default: all'),
   key: flagKeySchema.optional().describe('Only those of this flag'),
   held: trueOrFalse.describe('Only emergencies'),
 })

@@ -45,7 +45,7 @@ test('every one of five nodes finds the harm that each saw a part of; they act i
   expect(first).toMatchObject({ namespace: 'default', key: 'risky', patch: { enabled: false } })
   expect(first!.version).toBe(watched.flag.version)
   expect(first!.reason).toMatch(
-    /^A guard turned the flag off: [\d.]+% of the users with on had the event error \(.+\), and .+ with off \(.+\)\.$/,
+    /^A guard turned the flag off: error rate: [\d.]+% with on \(.+\), .+ with off \(.+\)\.$/,
   )
   expect(others).toEqual(others.map(() => undefined))
   expect(keepers.map((keeper, rank) => keeper.judge(watched, startMs + 16_000, rank))).toEqual(keepers.map(() => first))
