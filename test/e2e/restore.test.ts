@@ -190,13 +190,27 @@ test('a backup survives empty nodes, and later backups to a hard link', async ()
   expect(readFileSync(copy).equals(content)).toBe(true)
 })
 
-test('a restored release continues at the step of the backup', async () => {
+test.each(['this version', '0.5.0'])('a restored release from %s continues at the step of the backup', async (form) => {
   const { original, file } = await backUp()
   const readRollout = async (node: NodeProcess) =>
     ((await ask(node, 'GET', '/flags/f0'))?.body.fallthrough as { rollout: Rollout } | undefined)?.rollout
   await run(original, 'rollout', 'f0', '0')
   expect(await run(original, 'release', 'f0', '--steps', '5,50,100', '--every', '1h')).toMatchObject({ code: 0 })
-  const weights = (await readRollout(original))?.weights
+  const { weights, schedule } = (await readRollout(original)) ?? {}
+  if (form === '0.5.0') {
+    const guards = JSON.parse('[{"event": "error", "against": "off", "then": "off"}]')
+    await ask(original, 'PUT', '/flags/f0', {
+      enabled: true,
+      fallthrough: {
+        rollout: {
+          weights,
+          schedule: schedule?.map((step) => ({ ...step, at: step.at.replace('.000', '.001') })),
+          guards,
+        },
+      },
+    })
+    expect(await readRollout(original)).not.toHaveProperty('release')
+  }
   await run(original, 'backup', file)
   await original.end('SIGKILL')
   const dayMs = 86_400_000
@@ -206,6 +220,7 @@ test('a restored release continues at the step of the backup', async () => {
   expect(await run(later, 'restore-backup', file)).toMatchObject({ code: 0 })
   const afterRestore = { at: expect.toSatisfy((at: string) => Date.parse(at) > Date.now() + dayMs) }
   await expect.poll(() => readRollout(later)).toMatchObject({ weights, schedule: [afterRestore, afterRestore] })
+  expect(await run(later, 'restore-backup', file), 'a retry').toMatchObject({ code: 0 })
 })
 
 test('a restore waits for a silent seed, which may have data', async () => {

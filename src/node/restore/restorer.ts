@@ -3,9 +3,10 @@ import { setTimeout as delay } from 'node:timers/promises'
 import type { Logger } from 'pino'
 import type { Now } from '../../base/clock.ts'
 import { FlagsError } from '../../base/errors.ts'
-import { turnLeaseMs } from '../../base/limits.ts'
+import { pageEntriesMax, turnLeaseMs } from '../../base/limits.ts'
 import { forEachYielding, yieldEvery } from '../../base/pauses/yield-every.ts'
 import { parseRegisterKey, restoreMarkerKey } from '../../base/register-keys.ts'
+import { releaseActor } from '../../catalog/audit-log/log-entry.ts'
 import type { CatalogCore } from '../../catalog/catalog.ts'
 import type { WriteFence } from '../../catalog/writes/write-fence.ts'
 import type { Config } from '../../config/config.ts'
@@ -126,7 +127,17 @@ export class Restorer {
     })
     const { values, tombstones } = rules.size()
     if (present === values + tombstones) return missing
+    if (isRepeat && (await this.#hasOnlyResumedReleases(plan))) return 0
     throw hasData(`The cluster already has data${isRepeat ? ': this backup, and later changes' : ''}.`)
+  }
+
+  /** A restored cluster resumes its releases within seconds, which must not make a retry fail. */
+  async #hasOnlyResumedReleases({ backup }: RestorePlan): Promise<boolean> {
+    const { entries, nextCursor } = await this.#deps.catalog.log.search({
+      fromMs: backup.createdWallMs,
+      limit: pageEntriesMax,
+    })
+    return entries.length > 0 && !nextCursor && entries.every(({ actor }) => actor.id === releaseActor)
   }
 
   async #awaitPeers(addresses: readonly string[]): Promise<void> {

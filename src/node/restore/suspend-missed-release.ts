@@ -1,6 +1,8 @@
 import { rolloutOf } from '../../authoring/edits/keep-hashes.ts'
+import { matchReleaseCommand } from '../../authoring/releases/match-release-command.ts'
 import { findRelease } from '../../authoring/releases/plan.ts'
 import { atTime, isSuspended, suspend } from '../../authoring/releases/states.ts'
+import { wallMsOf } from '../../base/register.ts'
 import type { RegisterRecord } from '../../crdt/register.ts'
 import { makeStamp, stampAfter } from '../../crdt/stamp.ts'
 import type { Targeting } from '../../evaluation/model/model.ts'
@@ -17,10 +19,12 @@ export function suspendMissedRelease(
   nowMs: number,
 ): RegisterRecord | undefined {
   const envelope = value && key.includes('|targeting|') ? openEnvelope(value) : undefined
-  if (typeof envelope !== 'object' || !envelope.rollout) return undefined
-  const targeting = unpackData(envelope) as Targeting
-  const rollout = rolloutOf(targeting.fallthrough)
-  const release = findRelease(rollout)
+  if (typeof envelope !== 'object') return undefined
+  const targeting = unpackData(envelope) as Targeting | undefined
+  const rollout = rolloutOf(targeting?.fallthrough)
+  // A single step may just as well come from `rollout --at +1h`.
+  const hasSeveralSteps = rollout?.schedule && rollout.schedule.length > 1
+  const release = findRelease(rollout) ?? (hasSeveralSteps ? matchReleaseCommand(rollout, wallMsOf(stamp)) : undefined)
   if (!rollout || !release?.dates || isSuspended(release, backupMs)) return undefined
   if (!rollout.schedule?.some(({ at }) => Date.parse(at) > backupMs && Date.parse(at) <= nowMs)) return undefined
   const suspended = suspend(rollout, release, backupMs)

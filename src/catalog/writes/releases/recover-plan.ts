@@ -1,12 +1,9 @@
-import { areGrowing, findRelease, listPercentages, percentageOf } from '../../../authoring/releases/plan.ts'
-import type { FlagDefinition, Release, Rollout } from '../../../evaluation/model/model.ts'
+import { matchReleaseCommand } from '../../../authoring/releases/match-release-command.ts'
+import { findRelease, percentageOf } from '../../../authoring/releases/plan.ts'
+import type { FlagDefinition, Rollout } from '../../../evaluation/model/model.ts'
 import { rolloutIn, servedIn } from '../../../evaluation/model/served.ts'
 import type { PendingWrite } from '../pending-write.ts'
 import { searchedEntriesMax } from './find-served-until.ts'
-
-const minuteMs = 60_000
-/** How far the clock of the `release` command may be from the time of its write. */
-const toleranceMs = 10_000
 
 /**
  * Up to 0.5.0, `release` without a guard stored only a schedule, which looks like dates that a person chose. The audit
@@ -31,22 +28,4 @@ export function recoverPlan(log: PendingWrite['log'], flag: FlagDefinition, envi
       return { ...rollout, release }
   }
   return undefined
-}
-
-/** The command wrote growing steps at whole seconds, and counted their equal intervals from the time of the write. */
-function matchReleaseCommand({ weights, schedule = [], curve }: Rollout, writtenMs: number): Release | undefined {
-  const dates = schedule.map(({ at }) => at)
-  const [firstMs, secondMs] = dates.map(Date.parse)
-  if (firstMs === undefined || weights.length !== 2 || curve) return undefined
-  const everyMs = secondMs ? secondMs - firstMs : Math.round((firstMs - writtenMs) / minuteMs) * minuteMs
-  const isEven = dates.every((date, index) => date.endsWith('.000Z') && Date.parse(date) === firstMs + index * everyMs)
-  if (!isEven || everyMs < minuteMs || Math.abs(firstMs - everyMs - writtenMs) > toleranceMs) return undefined
-  return weights
-    .map(({ variation }) => ({
-      variation,
-      percentages: listPercentages({ weights, schedule }, variation),
-      everyMs,
-      dates,
-    }))
-    .find(({ percentages }) => areGrowing(percentages))
 }
