@@ -71,13 +71,17 @@ export function areGrowing(steps: readonly number[]): boolean {
   return steps.every((step, index) => step > (steps[index - 1] ?? -1))
 }
 
+export function hasSameSteps(one: Release, other: Release): boolean {
+  return one.variation === other.variation && sameJson(one.percentages, other.percentages)
+}
+
 /** True if `current` has started the steps of `earlier` again, as `release --resume` does. */
 export function isEarlierAttempt(earlier: Release, current: Release): boolean {
-  const identify = ({ variation, percentages, everyMs }: Release) => [variation, percentages, everyMs]
   const firstMs = ({ dates }: Release) => Date.parse(dates?.[0] ?? '')
   return (
     earlier.everyMs !== undefined &&
-    sameJson(identify(earlier), identify(current)) &&
+    earlier.everyMs === current.everyMs &&
+    hasSameSteps(earlier, current) &&
     firstMs(earlier) < firstMs(current)
   )
 }

@@ -1,5 +1,5 @@
 import { formatInstant } from '../../evaluation/compile/time/instant.ts'
-import { defaultEnvironment, environmentsWith } from '../../evaluation/model/effective-settings.ts'
+import { defaultEnvironment, environmentsWith, settingsIn } from '../../evaluation/model/effective-settings.ts'
 import type { FlagDefinition, Release, Rollout } from '../../evaluation/model/model.ts'
 import { rolloutIn } from '../../evaluation/model/served.ts'
 import { sameJson } from '../../evaluation/model/values/same-json.ts'
@@ -119,4 +119,25 @@ export function recordProgress(flag: FlagDefinition, atMs: number): FlagDefiniti
   return mapRollouts(flag, (rollout) =>
     rollout.release && findRelease(rollout)?.dates ? atTime(rollout, atMs) : rollout,
   )
+}
+
+/**
+ * Turning a flag off suspends or cancels its release, which must not block the undo of the step before it. Returns
+ * `written` as if it had already halted the releases in which it differs from `replaced`.
+ */
+export function withHaltedReleases(
+  written: FlagDefinition,
+  replaced: FlagDefinition,
+  stored: FlagDefinition,
+): FlagDefinition {
+  return mapRollouts(written, (rollout, environment) => {
+    const halted = rolloutIn(stored, environment)
+    const release = findRelease(rollout)
+    if (!halted || !release || settingsIn(stored, environment).enabled) return rollout
+    if (sameJson(rollout, rolloutIn(replaced, environment)) || !isSamePlan(release, findRelease(halted))) return rollout
+    const { weights, schedule, waitingSteps } = halted
+    const isUnedited = isSameRollout(withoutUndefined({ ...rollout, weights, schedule, waitingSteps }), halted)
+    const isReduced = percentageOf(weights, release.variation) < percentageOf(rollout.weights, release.variation)
+    return isUnedited && !isReduced ? halted : rollout
+  })
 }

@@ -64,7 +64,7 @@ export type WarningCode =
   | 'TIME_ZONE_ABBREVIATED'
   /** A running release loses its steps or its guards. */
   | 'RELEASE_ENDED'
-  /** An import keeps the current weights of a bandit. */
+  /** An import or a rollback keeps the weights that a bandit or a release has reached. */
   | 'WEIGHTS_LEARNED'
   /** Stored variations are kept in a rollout by another attribute than the user. */
   | 'KEPT_BY_USER'

@@ -1,9 +1,10 @@
 import { rolloutOf } from '../../../authoring/edits/keep-hashes.ts'
 import { withSettingsIn } from '../../../authoring/edits/with-settings.ts'
 import { findBlocker } from '../../../authoring/releases/find-blocker.ts'
-import { findRelease, isSamePlan, percentageOf } from '../../../authoring/releases/plan.ts'
-import { keepProgress, mapRollouts } from '../../../authoring/releases/progress.ts'
-import { atTime, hasStepsLeft, isSuspended, resume, suspend } from '../../../authoring/releases/states.ts'
+import { findRelease, hasSameSteps, isSamePlan, percentageOf } from '../../../authoring/releases/plan.ts'
+import { mapRollouts } from '../../../authoring/releases/progress.ts'
+import { atTime, isSuspended, resume, suspend } from '../../../authoring/releases/states.ts'
+import { wallMsOf } from '../../../base/register.ts'
 import { isOnAt } from '../../../evaluation/compile/time/schedule.ts'
 import type { EffectiveSettings } from '../../../evaluation/model/effective-settings.ts'
 import { listFlagEnvironments, settingsIn } from '../../../evaluation/model/effective-settings.ts'
@@ -27,7 +28,17 @@ export function* checkReleases(write: PendingWrite): Iterable<Finding | undefine
     if (!mayHaveRelease(change.before as FlagDefinition | null) && !mayHaveRelease(change.after as FlagDefinition))
       continue
     yield { change, faults: [], adjust: (after) => settleReleases(write, change, after as FlagDefinition) }
+    yield* warnOfLimitedRollback(write, change)
   }
+}
+
+function* warnOfLimitedRollback({ options, nowMs }: PendingWrite, change: ResourceChange): Iterable<Finding> {
+  const { returnsTo } = findIntent(options, change)
+  const [before, after] = [change.before as FlagDefinition | null, change.after as FlagDefinition]
+  if (!returnsTo || !before) return
+  if (!listFlagEnvironments(after).some((name) => limitRollback(before, after, name, returnsTo, nowMs))) return
+  const message = 'the release stays at the current step. To reach more users, use release --next or rollout'
+  yield { change, faults: [], warning: { code: 'WEIGHTS_LEARNED', path: '', message } }
 }
 
 function mayHaveRelease(flag: FlagDefinition | null): boolean {
@@ -46,7 +57,7 @@ function settleReleases(write: PendingWrite, change: ResourceChange, requested: 
   const isEdit = typeof named !== 'string' && !named?.isDefinition
   const after = mapRollouts(requested, (rollout, name) => {
     if (before && isEdit) return carryPlan(rolloutIn(before, name), rollout)
-    return before && returnsTo ? (limitRollback(before, requested, name, write.nowMs) ?? rollout) : rollout
+    return before && returnsTo ? (limitRollback(before, requested, name, returnsTo, write.nowMs) ?? rollout) : rollout
   })
 
   // `default` comes first. An environment gets its own copy only if it could not inherit the result.
@@ -62,13 +73,16 @@ function limitRollback(
   before: FlagDefinition,
   requested: FlagDefinition,
   environment: string,
+  version: string,
   nowMs: number,
 ): Rollout | undefined {
   const [current, sent] = [rolloutIn(before, environment), rolloutIn(requested, environment)]
-  const variation = findRelease(current)?.variation
-  if (!current || !sent || variation === undefined || !hasStepsLeft(current, nowMs)) return undefined
-  const skipsSteps = percentageOf(sent.weights, variation) > percentageOf(atTime(current, nowMs).weights, variation)
-  return skipsSteps ? rolloutIn(keepProgress(requested, before), environment) : undefined
+  const [release, earlier] = [findRelease(current), findRelease(sent)]
+  if (!current || !sent || !release || !earlier || !hasSameSteps(release, earlier)) return undefined
+  const share = (rollout: Rollout, atMs: number) => percentageOf(atTime(rollout, atMs).weights, release.variation)
+  // Any other percentage was set by a person, and a rollback is how they take it back.
+  const isAtStep = release.percentages.includes(share(current, nowMs))
+  return isAtStep && share(sent, wallMsOf(version)) > share(current, nowMs) ? current : undefined
 }
 
 /** Returns the edited rollout with the plan that still applies to it. */

@@ -1,5 +1,6 @@
 import { withSettingsIn } from '../../../authoring/edits/with-settings.ts'
 import type { Warning } from '../../../authoring/warnings/warning.ts'
+import { wallMsOf } from '../../../base/register.ts'
 import { isOnAt } from '../../../evaluation/compile/time/schedule.ts'
 import { defaultEnvironment, environmentsWith, settingsIn } from '../../../evaluation/model/effective-settings.ts'
 import type { FlagDefinition } from '../../../evaluation/model/model.ts'
@@ -75,12 +76,14 @@ function applyStops(
       if (wouldBeOn) warn('STOP_HOLDS', name, 'enabled', stop, `stays off, because CAUSE. ${advice}`)
     }
     if (!stop.held || !before || intent.isDirect) continue
-    // While the flag stays off, an undo may restore percentages from after the stop, and lower ones from before it.
+    // While the flag stays off, an undo may restore percentages from after the stop. Going further back may only
+    // lower them, and leaves out the steps that were still to come.
     const undone = stop.action === 'off' ? intent.undoes : undefined
     if (undone !== undefined && undone > stop.stamp) continue
-    const kept = withFormerPercentages(before, flag, name, { mayReduce: undone !== undefined })
-    if (kept !== flag) warn('STOP_HOLDS', name, 'fallthrough', stop, `keeps its percentages, because CAUSE. ${advice}`)
-    flag = kept
+    const earlier = stop.action === 'off' ? (undone ?? intent.returnsTo) : undefined
+    const kept = withFormerPercentages(before, flag, name, earlier ? { thenMs: wallMsOf(earlier), nowMs } : undefined)
+    if (kept.hasKept) warn('STOP_HOLDS', name, 'fallthrough', stop, `keeps its percentages, because CAUSE. ${advice}`)
+    flag = kept.flag
   }
   for (const { stop, name, verdict } of covered) {
     if (verdict === 'warn' && stop.action === 'off' && goesOn(before, flag, name, nowMs))

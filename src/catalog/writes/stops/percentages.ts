@@ -1,4 +1,5 @@
 import { withSettingsIn } from '../../../authoring/edits/with-settings.ts'
+import { atTime } from '../../../authoring/releases/states.ts'
 import { parseInstant } from '../../../evaluation/compile/time/instant.ts'
 import { weightsInForce } from '../../../evaluation/compile/time/schedule.ts'
 import { defaultEnvironment, environmentsWith, settingsIn } from '../../../evaluation/model/effective-settings.ts'
@@ -48,52 +49,66 @@ function constant(serve: Serve, nowMs: number): Serve {
   }
 }
 
-/** Returns `after` with the rollouts that an environment had before. Returns the same object if it has them. */
+/** The time of the version that a write returns to, and the time of the write. */
+interface WayBack {
+  readonly thenMs: number
+  readonly nowMs: number
+}
+
+/** Returns `after` with the rollouts that an environment had before, except for those that `wayBack` reduces. */
 export function withFormerPercentages(
   before: FlagDefinition,
   after: FlagDefinition,
   environment: string,
-  { mayReduce = false } = {},
-): FlagDefinition {
+  wayBack?: WayBack,
+): { readonly flag: FlagDefinition; readonly hasKept: boolean } {
   const former = settingsIn(before, environment).targeting
   const next = settingsIn(after, environment).targeting
-  const isKept = (held: Serve | undefined, serve: Serve | undefined): held is Serve =>
-    held !== undefined &&
-    'rollout' in held &&
-    held.rollout.weights.every(({ variation }) => Object.hasOwn(after.variations, variation)) &&
-    !sameJson(sharesOf(held), sharesOf(serve)) &&
-    !(mayReduce && isReduction(held.rollout, serve, next.offVariation))
-  let result = after
-  if (isKept(former.fallthrough, next.fallthrough))
-    result = withSettingsIn(result, environment, { fallthrough: keptFallthrough(former.fallthrough, next.fallthrough) })
+  let hasKept = false
+  /** Returns what replaces `serve`, or undefined if it may be stored. */
+  function limit(stored: Serve | undefined, serve: Serve | undefined): Serve | undefined {
+    if (!stored || !('rollout' in stored) || sameJson(sharesOf(stored), sharesOf(serve))) return undefined
+    if (!stored.rollout.weights.every(({ variation }) => Object.hasOwn(after.variations, variation))) return undefined
+    const earlier = wayBack && serve && constant(serve, wayBack.thenMs)
+    if (earlier && isReduction(atTime(stored.rollout, wayBack.nowMs), earlier, next.offVariation))
+      return earlier === serve ? undefined : earlier
+    hasKept = true
+    return withNewGuards(stored, serve)
+  }
+  const fallthrough = limit(former.fallthrough, next.fallthrough)
+  const result = fallthrough ? withSettingsIn(after, environment, { fallthrough }) : after
   const rules = next.rules?.flatMap((rule) => {
-    const { serve } = former.rules?.find((other) => isSameRule(other, rule)) ?? {}
+    const stored = former.rules?.find((other) => isSameRule(other, rule))?.serve
     // Such a rule restores an earlier percentage.
-    if (!serve && isForExisting(rule)) return []
-    return isKept(serve, rule.serve) ? { ...rule, serve } : rule
+    if (!stored && isForExisting(rule)) return []
+    const serve = limit(stored, rule.serve)
+    return serve ? { ...rule, serve } : rule
   })
-  const hasKeptRule = next.rules?.some((rule, index) => rule !== rules?.[index])
-  return hasKeptRule ? withSettingsIn(result, environment, { rules }) : result
+  const hasOtherRules = next.rules?.some((rule, index) => rule !== rules?.[index])
+  return {
+    flag: hasOtherRules ? withSettingsIn(result, environment, { rules }) : result,
+    hasKept: hasKept || rules?.length !== next.rules?.length,
+  }
 }
 
 /** True if only the off variation gains users, now and later. */
-function isReduction(held: Rollout, next: Serve | undefined, offVariation: string | undefined): boolean {
-  if (!next) return false
+function isReduction(stored: Rollout, next: Serve, offVariation: string | undefined): boolean {
   if (!('rollout' in next)) return 'variation' in next && next.variation === offVariation
   const { weights } = next.rollout
-  const heldWeight = (name: string) => held.weights.find(({ variation }) => variation === name)?.weight ?? 0
+  const storedWeight = (name: string) => stored.weights.find(({ variation }) => variation === name)?.weight ?? 0
   return (
-    sameJson(sharesOf({ rollout: { ...held, weights } }), sharesOf(next)) &&
-    weights.every(({ variation, weight }) => variation === offVariation || weight <= heldWeight(variation))
+    sameJson(sharesOf({ rollout: { ...stored, weights } }), sharesOf(next)) &&
+    weights.every(({ variation, weight }) => variation === offVariation || weight <= storedWeight(variation))
   )
 }
 
 /** Takes the guards of the new fallthrough, which change no percentage. */
-function keptFallthrough(held: Serve, next: Serve | undefined): Serve {
-  if (!('rollout' in held) || !next || !('rollout' in next) || !next.rollout.guards || held.rollout.bandit) return held
-  const names = held.rollout.weights.map(({ variation }) => variation)
+function withNewGuards(stored: Serve, next: Serve | undefined): Serve {
+  if (!('rollout' in stored) || !next || !('rollout' in next) || !next.rollout.guards || stored.rollout.bandit)
+    return stored
+  const names = stored.rollout.weights.map(({ variation }) => variation)
   const guards = next.rollout.guards.filter(({ against }) => names.includes(against))
-  return guards.length > 0 ? { rollout: { ...held.rollout, guards } } : held
+  return guards.length > 0 ? { rollout: { ...stored.rollout, guards } } : stored
 }
 
 function isSameRule(one: Rule, other: Rule): boolean {

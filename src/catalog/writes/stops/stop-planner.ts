@@ -138,5 +138,5 @@ function isEnded(stop: FlagStop, { before, after, intent, nowMs }: Write): boole
   // A further emergency changes the percentages too.
   if (intent?.stop?.held) return false
   if (isOn && verdictOf(intent, stop, environment) === 'end') return true
-  return before !== null && withFormerPercentages(before, after, environment) !== after
+  return before !== null && withFormerPercentages(before, after, environment).hasKept
 }
