@@ -13,6 +13,8 @@ export interface OutcomeObserver {
 
 /** An event of a subject. */
 export interface TrackedOutcome {
+  /** The name of the API key that reported it. */
+  readonly service?: string | undefined
   readonly namespace: string
   readonly environment: string
   readonly event: string

@@ -29,7 +29,9 @@ test.each([['list'], ['get', 'pay'], ['why', 'pay'], ['guards', 'pay']])('%s nam
 
 test('on names the stop that it ends, and the percentage that users then get', async () => {
   const { run } = await stopped()
-  expect((await run('on', 'pay', '--yes')).out).toMatch(/This ends a stop: admin .*\(errors\)\.\ndefault: On for 30%/)
+  expect((await run('on', 'pay', '--yes')).out).toMatch(
+    /It had been stopped: admin .*\(errors\)\.\ndefault: On for 30%/,
+  )
   expect((await run('get', 'pay')).err).toBe('')
 })
 

@@ -4,8 +4,8 @@ import { yieldEvery } from '../../base/pauses/yield-every.ts'
 import type { Catalog } from '../../catalog/ports.ts'
 import type { Flag } from '../../evaluation/model/model.ts'
 import type { Usage } from '../usage/model/usage.ts'
-import { ComparisonsInForce } from './model/comparisons-in-force.ts'
-import { findMissingData, type MissingData } from './model/missing-data.ts'
+import { type Compared, ComparisonsInForce } from './model/comparisons-in-force.ts'
+import { findMissingData, findServices, type MissingData } from './model/missing-data.ts'
 import type { OutcomeTracker } from './model/outcome-tracker.ts'
 
 /** Milliseconds for which the result for all flags is valid, because it reads all counters. */
@@ -15,6 +15,7 @@ const validMs = 10_000
 export interface ComparisonData {
   missing(): Promise<readonly MissingData[]>
   missingOf(flag: Flag, environment: string): Promise<readonly MissingData[]>
+  findServices(compared: readonly Compared[]): Promise<ReadonlyMap<string, readonly string[]>>
 }
 
 export interface ComparisonDataDeps {
@@ -49,6 +50,7 @@ export function createComparisonData(deps: ComparisonDataDeps): ComparisonData {
       return (await found).filter((one) => isOn(one, one.environment))
     },
     missingOf: (flag, environment) => find([{ flag, environment }]),
+    findServices: (compared) => yieldEvery(findServices(compared, deps.usage, nodeTime.now())),
   }
 }
 

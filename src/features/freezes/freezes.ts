@@ -63,7 +63,7 @@ function exceptionOf({ approval, kind }: WriteOptions) {
 
 /** Throws FORBIDDEN. */
 function rejectFrozen({ environment, until }: Freeze): never {
-  const message = `The environment ${environment} is frozen until ${until}. Nothing was changed. Turning off a flag or pausing a release always works, and administrators can add emergency=true.`
+  const message = `The environment ${environment} is frozen until ${until}. Nothing was changed. Turning off a flag or pausing a release always works, and administrators can lift the freeze or add emergency=true in the API.`
   throw new FlagsError('FORBIDDEN', message)
 }
 

@@ -31,6 +31,7 @@ export interface AutomationDeps {
   readonly catalog: Pick<Catalog, 'flags' | 'ruleset' | 'write'>
   readonly outcomes: KeptOutcomes
   readonly releases: WaitingReleases
+  readonly refreshServices: (nowMs: number) => Promise<void>
   readonly nodeName: string
   /** The position of this node among the live nodes. */
   readonly rank: () => number
@@ -66,6 +67,7 @@ export function automateRollouts(deps: AutomationDeps) {
       if (stop) stops.push(writeChange(stop, guardActor, 'guard', deps))
     }
     await Promise.all(stops)
+    await deps.refreshServices(now().wallMs)
     for (const step of releases.judge(now().wallMs, rank())) void writeChange(step, releaseActor, 'step', deps)
     for (const change of findClockChanges(deps.catalog.ruleset, releases.list(now().wallMs), now().wallMs))
       void writeChange(change, releaseActor, 'automation', deps)

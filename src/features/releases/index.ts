@@ -1,6 +1,7 @@
 import type { Feature, NodeServices } from '../../node/feature.ts'
 import type { Experiments } from '../experiments/index.ts'
 import { automateRollouts } from './automation.ts'
+import { watchGuardedServices } from './guarded-services.ts'
 import { addGuardMetric } from './metrics.ts'
 import { endedWarnings } from './model/ended-warnings.ts'
 import { WaitingReleases } from './model/waiting-releases.ts'
@@ -20,8 +21,15 @@ export function releasesFeature(node: NodeServices, { outcomes, comparisons }: E
     policies
       .restrictions(namespace)
       .some(({ environment, approvals }) => environment === name && approvals === undefined)
-  const releases = new WaitingReleases({ ...node, ...outcomes, ruleset, isFrozen })
-  const { known, rates, ...automation } = automateRollouts({ ...node, outcomes, releases, nodeName: node.config.name })
+  const { listServices, refreshServices } = watchGuardedServices({ outcomes, comparisons })
+  const releases = new WaitingReleases({ ...node, ...outcomes, ruleset, isFrozen, listServices })
+  const { known, rates, ...automation } = automateRollouts({
+    ...node,
+    outcomes,
+    releases,
+    refreshServices,
+    nodeName: node.config.name,
+  })
   return {
     ...automation,
     waiting: releases,

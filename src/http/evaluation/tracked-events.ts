@@ -55,7 +55,7 @@ export function prepareOutcomes(
   { namespace, environment }: Scope,
   sent: readonly SentOutcome[],
 ): () => Promise<Record<Tracked, number>> {
-  const tracked = sent.map((event) => ({ ...event, namespace, environment }))
+  const tracked = sent.map((event) => ({ ...event, namespace, environment, service: request.caller?.name }))
   const { trust } = askerOf(request)
   const isCounted = countsIn(trust, catalog.ruleset.environment(namespace, environment))
   function track(outcome: TrackedOutcome, nowMs: number): Tracked {

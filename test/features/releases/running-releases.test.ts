@@ -20,8 +20,8 @@ async function company(first = 'init staging production') {
   const { run: runWords, env, beds } = await createMeshToAsk(0, { signIn, meshKeyring: signInMeshKeyring })
   const [{ app, catalog }] = beds as [(typeof beds)[number]]
   const run = (line: string) => runWords(...line.split(' '))
-  const post = async (url: string, payload: object) =>
-    (await app.inject({ method: 'POST', url, payload, headers: { 'x-api-key': adminKey } })).json()
+  const post = async (url: string, payload: object, key = adminKey) =>
+    (await app.inject({ method: 'POST', url, payload, headers: { 'x-api-key': key } })).json()
   let users = 0
   await run(first)
   await run('create pay')
@@ -440,3 +440,52 @@ test.each([[[50]], [[50, 100]]])('an unguarded 0.5.0 release to %j stands still 
   await post('/import', file)
   expect([await after(4), await after(2)]).toEqual(['On for 25%', 'On for 50%'])
 })
+
+test('errors in a service that does not use the flag hold no clock-driven step', heavy, async () => {
+  const { run, post, visit, after } = await company()
+  await run(release)
+  await visit(5)
+  const { secret } = await post('/keys', { name: 'billing', role: 'evaluate' })
+  const events = ['a', 'b', 'c', 'd'].map((targetingKey) => ({ event: 'error', context: { targetingKey } }))
+  await post('/track?environment=production', { events }, secret)
+  expect([await after(9), await after(2)]).toEqual(['On for 25%', 'On for 50%'])
+})
+
+const waysBack = ['', ' --min-users 1'].flatMap((option) =>
+  ['rollout pay 100', 'release pay --next'].flatMap((mistake) =>
+    ['off pay', 'off pay --hold'].flatMap((off) => ['undo', 'rollback'].map((way) => [option, mistake, off, way])),
+  ),
+)
+
+test.each(waysBack)(
+  'after "release%s", "%s" and "%s", %s returns to the tested step',
+  heavy,
+  async (option, mistake, off, way) => {
+    const { run, get, after } = await company()
+    await run(release + option)
+    const good = (await get('/flags/pay')).version
+    await after(1)
+    await run(`${mistake} -e production`)
+    const bad = (await get('/flags/pay')).version
+    await run(`${off} -e production`)
+    await after(600)
+    expect(await run(way === 'undo' ? `undo ${bad}` : `rollback pay ${good}`)).toMatchObject({ code: 0 })
+    await run('on pay -e production')
+    expect(await after(1)).toBe('On for 25%')
+  },
+)
+
+test.each(['set pay owner=ada', 'rollout pay 25 -e production'])(
+  'a rollback to the end of an earlier attempt skips no step after "%s"',
+  heavy,
+  async (line) => {
+    const { run, get, after } = await company()
+    for (const step of [release, 'release pay --next -e production', 'release pay --next -e production'])
+      await run(step)
+    const { version } = await get('/flags/pay')
+    await after(1)
+    for (const step of ['off pay --hold -e production', 'release pay --resume -e production', line]) await run(step)
+    expect((await run(`rollback pay ${version}`)).out).toContain('The release stays at the current step')
+    expect(await after(1)).toBe('On for 25%')
+  },
+)

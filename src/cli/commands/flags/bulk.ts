@@ -62,7 +62,8 @@ export function addBulkCommands(program: Command, start: Start): void {
       const query = { namespace: session.namespace ?? 'default', key, limit: '1' }
       const found = await session.api.request({ method: 'GET', path: '/audit', query })
       const [last] = (found as { entries: readonly { version: string; kind: string; after: unknown }[] }).entries
-      if (last?.kind !== 'flag' || last.after !== null) throw new CommandError(`${key} is not a deleted flag.`)
+      if (last?.kind !== 'flag' || last.after !== null)
+        throw new CommandError(`${key} is not a deleted flag. To restore a backup, use flags-mesh restore-backup.`)
       const report = await undo(session, { version: last.version, kind: 'flag', key, reason })
       await session.print(report, () => `Restored ${key}.\n${warningsOf(report)}`)
     }),

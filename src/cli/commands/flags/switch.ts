@@ -72,7 +72,7 @@ async function endedStopsText(session: Session, flags: readonly Flag[]): Promise
   const texts = flags.map((flag) => {
     const stop = stops.find(({ key }) => key === flag.key)
     if (!stop) return ''
-    return ` This ends a stop: ${stopText(stop, utcTime(stop.at))}.`
+    return ` It had been stopped: ${stopText(stop, utcTime(stop.at))}.`
   })
   return texts.join('')
 }

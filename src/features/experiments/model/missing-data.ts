@@ -1,5 +1,6 @@
 import type { Now } from '../../../base/clock.ts'
 import { sampledVariationsMax } from '../../../base/limits.ts'
+import type { Steps } from '../../../base/pauses/steps.ts'
 import { type Cell, clientReason, missingReason } from '../../../counters/evaluations/cells.ts'
 import { parseInstant } from '../../../evaluation/compile/time/instant.ts'
 import { settingsIn } from '../../../evaluation/model/effective-settings.ts'
@@ -8,6 +9,7 @@ import { clientsOf } from '../../usage/model/clients.ts'
 import type { TakeCount } from '../../usage/model/read-counts.ts'
 import type { Usage } from '../../usage/model/usage.ts'
 import type { Comparison } from './comparison.ts'
+import type { Compared } from './comparisons-in-force.ts'
 import type { OutcomeTracker } from './outcome-tracker.ts'
 import type { Received } from './received.ts'
 
@@ -59,6 +61,21 @@ export function* findMissingData(
     yield
   }
   return missing
+}
+
+/** Returns the names of the API keys that have evaluated each of these flags, by comparison. */
+export function* findServices(
+  compared: readonly Compared[],
+  usage: Usage,
+  now: Now,
+): Steps<ReadonlyMap<string, readonly string[]>> {
+  const evaluated = yield* evaluationsOf(compared, usage, now)
+  return new Map(
+    compared.map(({ id, flag, environment }) => [
+      id,
+      clientsOf(evaluated.get(nameOf(flag.namespace, environment, flag.key))?.clients ?? []).services,
+    ]),
+  )
 }
 
 type Cause = Pick<MissingData, 'missing' | 'message'>

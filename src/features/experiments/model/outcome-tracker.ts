@@ -33,6 +33,12 @@ import { subjectHash } from './subject-hash.ts'
 
 type Watchers = ReadonlyMap<string, readonly CompiledFlag[]>
 
+export interface UnmatchedFilter {
+  readonly countMin?: number
+  /** Only counts events from these API keys, by name. Default: all. */
+  readonly services?: readonly string[] | undefined
+}
+
 /** Connects evaluations with later events of the same subjects. */
 export class OutcomeTracker implements OutcomeObserver {
   readonly #ruleset: Ruleset
@@ -92,7 +98,8 @@ export class OutcomeTracker implements OutcomeObserver {
       const guards = this.#comparisonsOf(flag).find(({ kind }) => kind === 'guards')
       const isUnmatched = (one: ServedSubject) => one.comparison === guards && this.#samples.of(guards)?.isUnserved(one)
       if (guards && trust.decides !== false && (result.subjectMissing || served.some(isUnmatched)))
-        this.#leftOut.note(guards.id, `unmatched ${event}`, String(this.#unmatchedCount++), nowMs)
+        for (const service of new Set([undefined, outcome.service]))
+          this.#leftOut.note(guards.id, unmatchedCause(event, service), String(this.#unmatchedCount++), nowMs)
       isSplit ||= served.length > 0
     }
     return isSplit ? 'taken' : 'notSplit'
@@ -140,16 +147,24 @@ export class OutcomeTracker implements OutcomeObserver {
     return comparison && nowMs < judgedUntilMs(comparison) ? this.#samples.of(comparison) : undefined
   }
 
-  /** Returns the guarded events that have arrived `countMin` times during a release, but for none of the flag's users. */
-  unmatchedEvents(flag: Flag, environment: string, nowMs: number, countMin: number): readonly string[] {
+  /** Returns the guarded events that have arrived during a release, but for none of the flag's users. */
+  unmatchedEvents(
+    flag: Flag,
+    environment: string,
+    nowMs: number,
+    { countMin = 1, services = [] }: UnmatchedFilter = {},
+  ): readonly string[] {
     const comparison = guardedIn(flag, environment, this.#deps)
     const sample = comparison && this.#samples.of(comparison)
     if (!sample) return []
+    const reporters = services.length > 0 ? services : [undefined]
     return comparison.events
       .map(({ name }) => name)
       .filter(
         (name, place) =>
-          this.#leftOut.of(comparison.id, `unmatched ${name}`, nowMs) >= countMin && !sample.hasMatchedEvent(place),
+          reporters.some(
+            (service) => this.#leftOut.of(comparison.id, unmatchedCause(name, service), nowMs) >= countMin,
+          ) && !sample.hasMatchedEvent(place),
       )
   }
 
@@ -287,4 +302,8 @@ export class OutcomeTracker implements OutcomeObserver {
     known.set(environment, { version, watchers })
     return watchers
   }
+}
+
+function unmatchedCause(event: string, service: string | undefined): LeftOutCause {
+  return service === undefined ? `unmatched ${event}` : `unmatched ${event}|${service}`
 }

@@ -17,7 +17,7 @@ import { rolloutIn, servedIn } from '../../../evaluation/model/served.ts'
 import type { Ruleset } from '../../../evaluation/ruleset/ruleset.ts'
 import type { Compared, InForce } from '../../experiments/model/comparisons-in-force.ts'
 import { leftOutOf } from '../../experiments/model/missing-data.ts'
-import type { OutcomeTracker } from '../../experiments/model/outcome-tracker.ts'
+import type { OutcomeTracker, UnmatchedFilter } from '../../experiments/model/outcome-tracker.ts'
 import type { FlagChange } from './guard-stop.ts'
 
 /** A user counts after this time, in which their events reach all nodes, and a guard can act on them. */
@@ -26,7 +26,7 @@ const eventDelayMs = 15_000
 const staggerStepMs = 4_000
 /** Clocks that differ by more would shorten a step. */
 const clockOffsetMsMax = 2_000
-/** A stray event from another service must not halt a release that only asked for the clock. */
+/** A stray event must not halt a release that only asked for the clock. */
 const unmatchedEventsMin = 3
 
 /** A release whose next step waits for evidence. */
@@ -47,6 +47,8 @@ export interface WaitingRelease {
 export interface WaitingReleasesDeps {
   readonly tracker: Pick<OutcomeTracker, 'guards' | 'received' | 'step' | 'unmatchedEvents'>
   readonly isFrozen: (namespace: string, environment: string) => boolean
+  /** Returns the API keys that evaluate a guarded flag, by the ID of its comparison, as far as they are known. */
+  readonly listServices?: (id: string) => readonly string[] | undefined
   readonly ruleset: Pick<Ruleset, 'flag' | 'lastWrites' | 'stops'>
   readonly inForce: () => Pick<InForce, 'waiting' | 'guarded'>
   /** The number of dead nodes. Their guards and their users can have stopped the release. */
@@ -76,7 +78,15 @@ export class WaitingReleases {
   /** Returns the release that an environment serves. */
   find(flag: Flag, environment: string, nowMs: number): WaitingRelease | undefined {
     const { id } = this.#deps.tracker.step(flag, environment, nowMs) ?? {}
-    if (!id) return this.#findBlindClock({ flag, environment, id: '' }, nowMs)
+    if (!id) {
+      const place = this.#deps
+        .inForce()
+        .guarded.find(
+          (one) =>
+            one.flag.namespace === flag.namespace && one.flag.key === flag.key && one.environment === environment,
+        )
+      return place && this.#findBlindClock(place, nowMs)
+    }
     return this.#stateOf(
       this.#deps.inForce().waiting.filter((place) => place.id === id),
       nowMs,
@@ -137,7 +147,9 @@ export class WaitingReleases {
     const release = findRelease(rollout)
     const [next] = rollout && release?.dates ? splitSchedule(atTime(rollout, nowMs), release).own : []
     if (!next || !servedIn(flag, environment, nowMs).enabled) return undefined
-    const lacks = this.#describeBlindness(place, nowMs, unmatchedEventsMin)
+    // Errors in a service that does not use the flag say nothing about its guard.
+    const filter = { countMin: unmatchedEventsMin, services: this.#deps.listServices?.(id) }
+    const lacks = this.#describeBlindness(place, nowMs, filter)
     const owner = listFlagEnvironments(flag).includes(environment) ? environment : defaultEnvironment
     return lacks.length > 0 ? { id, flag, environment: owner, dueMs: Date.parse(next.at), users: 0, lacks } : undefined
   }
@@ -161,12 +173,12 @@ export class WaitingReleases {
     const reports = this.#deps.tracker.guards(place.flag, place.environment, nowMs)
     const harmed = reports.filter(({ evidence, needed }) => evidence >= needed)
     return [
-      ...this.#describeBlindness(place, nowMs, 1),
+      ...this.#describeBlindness(place, nowMs),
       ...harmed.map(({ event }) => `the guard for ${nameText(event)}, which suspects harm`),
     ]
   }
 
-  #describeBlindness({ flag, environment }: Compared, nowMs: number, unmatchedMin: number): readonly string[] {
+  #describeBlindness({ flag, environment }: Compared, nowMs: number, filter?: UnmatchedFilter): readonly string[] {
     const { tracker } = this.#deps
     const received = tracker.received(flag, environment, nowMs).find(({ kind }) => kind === 'guards')
     if (received && received.subjects === undefined) return ['its guards, which exceed the limit of comparisons']
@@ -175,7 +187,7 @@ export class WaitingReleases {
     return [
       ...(isIncomplete ? ['events with the attributes that the rollout needs'] : []),
       ...tracker
-        .unmatchedEvents(flag, environment, nowMs, unmatchedMin)
+        .unmatchedEvents(flag, environment, nowMs, filter)
         .map((name) => `${nameText(name)} events from the flag's users (those so far have other user IDs)`),
       ...misspelled.map(({ name, similar = '' }) => `the event ${nameText(name)} (only ${nameText(similar)} arrives)`),
     ]

@@ -121,6 +121,7 @@ test('the bandits of two environments both learn, even after an unrelated change
     catalog,
     outcomes: { tracker: { bandit: () => arms }, publish() {}, inForce },
     releases: { judge: () => [], list: () => [] },
+    refreshServices: () => undefined,
     rank: () => 0,
     outOfReach: () => 0,
     now: () => ({ wallMs: Date.now() }),
