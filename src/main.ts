@@ -3,8 +3,7 @@ import nodeModule from 'node:module'
 import { servesNode } from './cli/connection/serves-node.ts'
 import { StorageThread } from './storage/storage-thread.ts'
 
-// The first statement of the program. The imports above work in older versions, but the others would fail without the
-// reason.
+// Checked before anything else. The static imports work on older versions, but later ones would fail cryptically.
 const nodeMajorMin = 26
 if (Number.parseInt(process.versions.node, 10) < nodeMajorMin) {
   console.error(
@@ -20,20 +19,21 @@ const { promise, resolve: onStarted } = Promise.withResolvers<void>()
 /** Resolves when a node has started. */
 export const started = promise
 
-/** Milliseconds until a signal ends a starting node that waits for its disk. It has no requests to finish. */
+/** How long a signal waits for a node that is still opening its disk. There are no requests to drain yet. */
 const stopStartMsMax = 3_000
-/** Milliseconds until a second signal ends the process, even if the disk does not respond. */
+/** How long after a second signal the process is killed, even if the disk hangs. */
 const forcedStopMs = 1_000
 
 async function serve(config: import('./config/config.ts').Config, thread?: StorageThread): Promise<void> {
   let opening: import('./node/open-store.ts').OpenedStore | undefined
   let stopMs = stopStartMsMax
-  // Registered early: process 1 of a container ignores signals without a handler.
+  // Registered early, because PID 1 in a container ignores signals that have no handler.
   const signalled = new Promise<string>((resolve) => {
     let asked = false
     for (const name of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) {
       process.on(name, () => {
-        // Acknowledged writes are on disk. `process.exit` waits for the disk, and no timer runs meanwhile.
+        // Acknowledged writes are already on disk. `process.exit` could hang on a stuck disk, and no timer would fire
+        // then.
         setTimeout(() => process.kill(process.pid, 'SIGKILL'), asked ? forcedStopMs : stopMs)
         // A second signal skips the wait for open requests.
         if (asked) void Promise.resolve(opening?.store.close()).then(() => process.exit(1))
@@ -52,11 +52,10 @@ async function serve(config: import('./config/config.ts').Config, thread?: Stora
   opening = openStore(config, thread)
   const { startNode, stopMsMax } = await import('./node/node.ts')
   const node = await Promise.race([startNode(config, opening), signalled.then(() => null)])
-  // The node has not answered any request, and its data is consistent at all times.
+  // It is safe to stop here: the node has not served a request yet, and its data is always consistent.
   if (node === null) return opening.store.close()
   stopMs = stopMsMax(config)
-  // Writes the cache early, because a killed node does not reach the exit, and other nodes can use the cache
-  // immediately.
+  // Flush now rather than at exit, which a killed node never reaches. Other nodes can then use the cache right away.
   nodeModule.flushCompileCache()
   onStarted()
   const signal = await Promise.race([signalled, node.refusal.then((reason) => Promise.reject(reason))])
@@ -65,10 +64,10 @@ async function serve(config: import('./config/config.ts').Config, thread?: Stora
 }
 
 async function main(): Promise<void> {
-  // Applies if the process has nothing left to wait for, such as an answer from a terminal that was closed.
+  // This exit code applies if the event loop drains early, for example when the terminal closes during a prompt.
   process.exitCode = 1
   const argv = process.argv.slice(2)
-  // A thread needs 30 ms to start. Meanwhile, this one reads the settings and loads the other modules.
+  // The storage thread takes 30 ms to start, so let it do that while we parse settings and load modules.
   const thread = servesNode(argv) ? new StorageThread() : undefined
   const { runCli } = await import('./cli/cli.ts')
   process.exit(await runCli(argv, process.env, (config) => serve(config, thread)))

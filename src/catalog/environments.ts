@@ -46,7 +46,7 @@ export class Environments {
     this.#deps = deps
     const rows = { kind: 'environment', read: placeOf } as const
     this.#startingOff = deps.createTable({ ...rows, prefix: 'environment' })
-    // All releases conclude from a replaced version in the log that flags started off until then: see `environmentsAt`.
+    // Every release reads a replaced version in the log as "flags started off until now". See `environmentsAt`.
     this.#inheriting = deps.createTable({ ...rows, prefix: 'inheriting', omitsVersions: true })
   }
 
@@ -155,7 +155,7 @@ export class Environments {
     throw new FlagsError('INVALID', message)
   }
 
-  /** Each flag gets a switch of its own, because nodes of earlier releases read nothing else. */
+  /** Each flag gets its own switch, because that is all that older releases read. */
   async #startOff(
     places: readonly Place[],
     keepsState: (namespace: string) => boolean,

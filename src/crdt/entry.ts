@@ -4,11 +4,11 @@ import type { RegisterHead, RegisterRecord } from './register.ts'
 import type { Stamp } from './stamp.ts'
 
 /**
- * Values up to this size become text, which needs 16 bytes in addition, whereas an array of bytes needs 300. Larger
- * ones stay outside of the heap, which V8 limits to half of the memory.
+ * Values up to this size are kept as strings, whose overhead is 16 bytes rather than a typed array's 300. Larger ones
+ * stay off the heap, which V8 caps at half the machine's memory.
  */
 const textBytesMax = 512
-/** Values up to this size are often equal, such as the switches of all flags. */
+/** Values up to this size are worth deduplicating. Most flags have an identical on/off register, for example. */
 const sharedBytesMax = 200
 const sharedText = memoize(256, (text) => text)
 
@@ -55,7 +55,7 @@ export class Entry implements RegisterRecord, RegisterHead, RecordHashes {
     return content === null || (typeof content === 'object' && content.value === null)
   }
 
-  /** Keeps the record in less memory, and releases the packet or page that its value is a part of. */
+  /** Shrinks the record, and stops it from pinning the packet or database page that it was read from. */
   compact(): void {
     const record = this.#content
     if (record === null || typeof record === 'string') return
@@ -71,7 +71,7 @@ function textOf({ buffer, byteOffset, length }: Uint8Array): string {
   return length <= sharedBytesMax ? sharedText(text) : text
 }
 
-/** Uses the pool of `Buffer`, but not its class, whose `slice` does not copy. */
+/** Allocates from the `Buffer` pool but returns a plain array, because `Buffer.slice` does not copy. */
 function bytesOf(text: string): Uint8Array {
   const { buffer, byteOffset, length } = Buffer.from(text, 'latin1')
   return new Uint8Array(buffer, byteOffset, length)

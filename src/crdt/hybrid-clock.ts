@@ -2,11 +2,11 @@ import { FlagsError } from '../base/errors.ts'
 import { wallMsOf } from '../base/register.ts'
 import { counterMax, counterOf, makeStamp, noStamp, type Stamp, stampWallMsMax, type Writer } from './stamp.ts'
 
-/** Maximum lead of a received stamp over the wall clock that this clock follows. */
+/** How far into the future a peer's stamp can pull this clock. */
 export const observedAheadMsMax = 500
 /**
- * Maximum lead of this clock over the wall clock. A larger lead stems from a clock that was wrong once. The limit
- * exceeds every error of the time zone, and is short enough to wait for.
+ * How far this clock may run ahead of the wall clock. A day covers any time zone mistake, but is short enough to wait
+ * out.
  */
 export const leadMsMax = 86_400_000
 /** 1 January 2026. An earlier wall clock is wrong, for example on a machine without a battery-backed clock. */
@@ -25,7 +25,7 @@ export class HybridClock {
   #counter = 0
   #issued: Stamp = noStamp
 
-  /** The last stamp of this clock, also from earlier runs; `noStamp` if there is none. */
+  /** The last stamp that this clock issued, even before a restart, or `noStamp`. */
   get issued(): Stamp {
     return this.#issued
   }
@@ -43,8 +43,8 @@ export class HybridClock {
 
   /**
    * Returns a stamp greater than `after`, at `wallMs` or later, and normally greater than all earlier stamps. `writer`
-   * makes it unique, also after the clock went back. Throws CLOCK_UNTRUSTED without changing the clock if no such stamp
-   * exists: `wallMs` is after the year 2199, or `after` is the last possible stamp.
+   * keeps it unique even if the clock went back. If there is no such stamp (past the year 2199, or after the last
+   * possible one), throws CLOCK_UNTRUSTED and leaves the clock unchanged.
    */
   tick(wallMs: number, writer: Writer, after: Stamp = noStamp): Stamp {
     if (wallMs > stampWallMsMax) throw new FlagsError('CLOCK_UNTRUSTED', beyondAllStamps)
@@ -77,7 +77,7 @@ export class HybridClock {
     return wallMs <= limitMs ? [wallMs, counterOf(this.#issued)] : [0, 0]
   }
 
-  /** Maximum time of this clock. If the wall clock is known to be wrong, only the clock's own time counts. */
+  /** The latest time that this clock may reach. Ignores the wall clock if that is known to be wrong. */
   #limitMs(wallMs: number): number {
     return (wallMs < plausibleWallMsMin ? Math.max(wallMs, this.#wallMs) : wallMs) + leadMsMax
   }

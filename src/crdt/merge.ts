@@ -12,7 +12,7 @@ export function compareRecords(a: RegisterRecord, b: RegisterRecord): number {
   return compareBytes(a.value, b.value)
 }
 
-/** True if the author of the winner had not seen the loser. */
+/** A conflict means that the winner was written without seeing the loser. */
 export function isConflict(winner: RegisterRecord, loser: RegisterRecord): boolean {
   return winner.seen < loser.stamp
 }

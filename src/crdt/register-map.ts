@@ -20,13 +20,13 @@ import type { Stamp } from './stamp.ts'
 export interface MergeOutcome {
   /** True if the record replaced the current value. */
   readonly changed: boolean
-  /** Set if the author of the winner had not seen the loser. */
+  /** Set if the winner was written without seeing the loser. */
   readonly conflict: { readonly winner: RegisterRecord; readonly loser: RegisterRecord } | undefined
 }
 
 /**
- * The newest records, which stay the objects that were merged. Gossip, the disk and the ruleset read them again soon,
- * and the ruleset need not parse bytes that it recognizes.
+ * How many recent records are left uncompacted. Gossip, storage and the ruleset are about to read them, and the ruleset
+ * can skip parsing if it gets the same bytes object back.
  */
 const recentMax = 2_048
 
@@ -39,7 +39,9 @@ const changedQuietly: MergeOutcome = { changed: true, conflict: undefined }
  * Baquero, "Delta State Replicated Data Types", 2018).
  */
 export class RegisterMap {
-  /** One map for all registers, because a lookup costs a third of the hash that finds the bucket of a key. */
+  /**
+   * A single map rather than one per bucket, because hashing a key to find its bucket costs as much as three lookups.
+   */
   readonly #entries = new Map<string, Entry>()
   readonly #buckets: Entry[][] = Array.from({ length: bucketCount }, () => [])
   readonly #digest = new Digest()
@@ -135,7 +137,7 @@ export class RegisterMap {
     return summaryOf(range, this.entriesIn(range))
   }
 
-  /** Returns the present content, which later changes do not affect. Call `release` when it is no longer needed. */
+  /** Returns a point-in-time view. Call `release` when you are done with it. */
   snapshot(): RegisterSnapshot {
     const snapshot = new RegisterSnapshot(this)
     this.#snapshots.add(snapshot)
@@ -166,7 +168,7 @@ export class RegisterMap {
     this.#noteRecent(entry)
   }
 
-  /** The ring holds keys, so that it keeps no replaced value alive. */
+  /** The ring holds keys rather than records, so that overwritten values can be garbage collected. */
   #noteRecent({ key }: Entry): void {
     const oldest = this.#recent[this.#nextRecent]
     this.#recent[this.#nextRecent] = key

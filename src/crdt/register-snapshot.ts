@@ -8,7 +8,7 @@ interface Source {
   summarize(range: KeyRange): RangeSummary
 }
 
-/** The content of a map at one time. Stores only the registers that have changed since. */
+/** A copy-on-write view of a map, which only stores the registers that have changed since it was taken. */
 export class RegisterSnapshot {
   readonly root: string
   readonly #map: Source
@@ -20,7 +20,7 @@ export class RegisterSnapshot {
     this.root = map.root()
   }
 
-  /** The map calls it before it changes a register at this position. */
+  /** The map calls this before it changes a register. */
   keep(key: string, position: number, entry: Entry | undefined): void {
     const bucket = bucketOf(position)
     const replaced = this.#replaced.getOrInsertComputed(bucket, () => new Map())

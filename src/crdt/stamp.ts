@@ -9,7 +9,7 @@ declare const brand: unique symbol
  */
 export type Stamp = string & { readonly [brand]: 'stamp' }
 
-/** 64 bits as 16 lowercase hex digits: a hash of a random number for each process start, and of the write. */
+/** 16 lowercase hex digits: a hash of the write and of a random number chosen at process start. */
 export type Writer = string
 
 const stampPattern = /^[0-9a-f]{32}$/
@@ -34,7 +34,7 @@ export function isStamp(text: unknown): text is Stamp {
   return typeof text === 'string' && stampPattern.test(text)
 }
 
-/** False for stamps that no clock can issue. After such a stamp, no greater one would remain for later writes. */
+/** Rejects stamps that no clock can issue, because later writes would have no greater stamp left. */
 export function isIssuable(stamp: Stamp): boolean {
   return stamp < firstMalformed
 }

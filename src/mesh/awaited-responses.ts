@@ -1,9 +1,9 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import type { Address } from '../replica/ports.ts'
 
-/** Repeats questions to members until their responses arrive, because datagrams can be lost. */
+/** Retries questions to members until they are answered, because datagrams can be lost. */
 export class AwaitedResponses<Reply> {
-  /** Milliseconds until each repetition, and from the last one until the member counts as silent. */
+  /** The delay before each retry, and finally before the member counts as silent. */
   readonly #timeoutMs: readonly number[]
   /** Maps member and question to the function that receives the response. */
   readonly #waiting = new Map<string, (response: Reply) => void>()

@@ -19,7 +19,7 @@ export class ClaimTable {
     this.#last = new BoundedCache(max)
   }
 
-  /** Returns true for the first attempt, also if it repeats its question. */
+  /** Returns true for the winning attempt, even when it retries. */
   take(name: string, number: number, attempt: string): boolean {
     const held = this.#last.get(name)
     if (held && number <= held.number) return number === held.number && attempt === held.attempt

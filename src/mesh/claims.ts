@@ -7,7 +7,7 @@ import { isCount, isId, parseFields } from './transport/fields.ts'
 
 /** Members that remember each name. */
 const keepersOfEach = 2
-/** Delays before the question to a member is repeated. It is skipped after 1.5 s. */
+/** Retry delays. A member that stays silent for 1.5 s is skipped. */
 const timeoutMs = [50, 100, 200, 400, 800]
 
 export interface ClaimsDeps {

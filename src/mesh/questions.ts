@@ -3,7 +3,7 @@ import type { Address } from '../replica/ports.ts'
 import { AwaitedResponses } from './awaited-responses.ts'
 import { isId, parseFields } from './transport/fields.ts'
 
-/** Delays before a question is repeated. The member counts as silent after 1.5 s. */
+/** Retry delays. The member counts as silent after 1.5 s. */
 const timeoutMs = [300, 400, 800]
 
 /** Returns the response to a question of another node, or undefined if it does not know the question. */

@@ -11,7 +11,7 @@ const warnEveryMs = 86_400_000
 /** Interval of the checks for a new file. */
 const lookMs = 5_000
 
-/** Warns of a certificate that clients reject, or soon will. */
+/** Warns when the TLS certificate is invalid or about to expire. */
 export class CertificateWatch {
   readonly #files: TlsFiles | undefined
   readonly #logger: Logger

@@ -25,8 +25,8 @@ export interface CountingDeps {
 }
 
 /**
- * The counters of this node, their storage and their gossip. Their database opens after the node has started to answer,
- * does not affect flags, and can be deleted at any time.
+ * Stores and replicates this node's counters. They have their own database, which opens once the node is serving and
+ * can be deleted at any time without affecting flags.
  */
 export class Counting {
   readonly effects: CollectionEffects
@@ -77,7 +77,7 @@ export class Counting {
     this.#flush?.checkRun(this.#deps.now())
   }
 
-  /** Adds a source whose counts are sent to the mesh. Call before the start. */
+  /** Adds a source of counts to replicate. Call this before `start`. */
   add(source: CounterSource): void {
     this.#sources.push(source)
   }
@@ -90,7 +90,7 @@ export class Counting {
     this.#listeners.push(listener)
   }
 
-  /** Resolves when the database is open. The mesh receives earlier counts then, so callers need not wait. */
+  /** Resolves once the database is open. Callers need not wait, because counts made before then are not lost. */
   start(): Promise<void> {
     this.#started = this.#join().catch((error) => {
       this.#deps.logger.warn({ err: error }, 'failed to start counting evaluations')
@@ -98,7 +98,7 @@ export class Counting {
     return this.#started
   }
 
-  /** Gives all counts to a peer before the node leaves, if one has them within `limitMs`. */
+  /** Hands all counts over to a peer before the node leaves, waiting at most `limitMs`. */
   async handOver(limitMs: number): Promise<void> {
     if (this.#flush === null) return
     this.#flushNow(false)
@@ -153,7 +153,9 @@ export class Counting {
     }
   }
 
-  /** True for a register that another process has written in a run of this one. Any node may empty a register. */
+  /**
+   * Detects another process writing under our run ID. Emptying a register does not count, since any node may do that.
+   */
   #isShared(register: RegisterRecord | undefined): boolean {
     return !!register?.value?.length && this.#runs.has(parseCounterKey(register.key).run)
   }

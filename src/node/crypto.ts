@@ -25,8 +25,8 @@ export function systemRandom(): Random {
 const drawId = drawer(8)
 
 /**
- * Adds the time to random bytes, so that two processes never create the same id or secret, even if they continue from
- * the same memory. This memory contains the state of the random number generator.
+ * Mixes the time into random bytes. Two processes resumed from one VM snapshot share their random generator's state,
+ * and would otherwise create the same IDs and secrets.
  */
 function withTime(random: Buffer): Buffer {
   const time = Buffer.alloc(16)

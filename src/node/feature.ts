@@ -20,7 +20,7 @@ export interface NodeServices {
   /** Writes the counters of this node. */
   readonly counting: Pick<Counting, 'add' | 'checkRun' | 'evaluations' | 'listen' | 'newRun'>
   readonly keyUses: KeyUses
-  /** Returns the place of this node among the live nodes. The node at 0 performs tasks that only one node should do. */
+  /** This node's position among the live nodes. Rank 0 runs the jobs that only one node should run. */
   readonly rank: () => number
   /** Returns the number of dead nodes. */
   readonly outOfReach: () => number
@@ -39,9 +39,9 @@ export interface OtherServer {
 export interface Feature extends HttpFeature {
   /** Monotonic values for metrics. `{ webhooks: { failed } }` becomes `flags_webhooks_failed_total`. */
   readonly counters?: Readonly<Record<string, Readonly<Record<string, number>>>>
-  /** Opens another port after that of the API. An error ends the start of the node. */
+  /** Opens an additional port once the API is listening. An error aborts startup. */
   listen?(app: App): Promise<OtherServer | undefined>
-  /** Runs when the node listens and has loaded the counters of the mesh. */
+  /** Runs once the node is listening and has loaded the cluster's counters. */
   start?(): void
   /** Runs before the replica stops. */
   stop?(): void

@@ -3,8 +3,8 @@ import { basename, dirname, join } from 'node:path'
 import type { Config } from '../config/config.ts'
 
 /**
- * Explains why a node starts without flags if another port has selected another data directory. Returns undefined if no
- * unused directory is next to it. Directories that a process uses belong to other nodes.
+ * The default data directory depends on the port, so changing the port can look like data loss. Returns a hint if there
+ * is an unused data directory nearby. Those in use belong to other nodes.
  */
 export function formerDirectory({ dataDir, port }: Pick<Config, 'dataDir' | 'port'>): string | undefined {
   const parent = dirname(dataDir)

@@ -15,8 +15,8 @@ export interface HandOverDeps {
 }
 
 /**
- * Gives all writes to a peer before the node stops, because its disk may be deleted. The HTTP server must still be
- * open, because peers fetch large changes over it.
+ * Hands all writes over to a peer before shutdown, because this disk may be deleted next. The HTTP server must still be
+ * open, since peers use it to fetch large changes.
  */
 export async function handOver(deps: HandOverDeps): Promise<void> {
   const { mesh, rules, counting, onEvent, now, logger, limitMs } = deps

@@ -4,14 +4,14 @@ import { decodePeers, encodePeers } from '../mesh/discovery/known-peers.ts'
 import type { Mesh } from '../mesh/mesh.ts'
 import { OriginalFile } from '../storage/original-file.ts'
 
-/** Time to collect changes of the members, for one small write. */
+/** Debounces membership changes into one small write. */
 const collectMs = 1_000
-/** Interval of the checks for changes without an event, such as the removal of a dead member, and for retries. */
+/** How often to retry, and to look for changes that emit no event, such as forgetting a dead member. */
 const checkMs = 10_000
 
 /**
- * Joins the mesh, also through the peers of the last run, and stores its members in the data directory for the next
- * one. Returns a function that leaves the mesh.
+ * Joins the cluster, trying the previous run's peers too, and saves the member list for the next start. Returns a
+ * function that leaves the cluster.
  */
 export async function joinMesh(
   mesh: Pick<Mesh, 'start' | 'stop' | 'membership'>,
@@ -29,7 +29,7 @@ export async function joinMesh(
     const peers = stored
     saving = saving
       .then(() => file.write(peers))
-      // The store logs the failure of the disk. The next check tries again.
+      // The store has logged the disk error, and the next check retries.
       .catch(() => {
         stored = before
       })

@@ -4,9 +4,9 @@ import type { Catalog } from '../catalog/ports.ts'
 import type { KeyUses } from '../counters/key-uses.ts'
 
 const dayMs = 86_400_000
-/** Time before and after the end of a key in which the node warns. */
+/** How long before and after a key's expiration the node warns. */
 const warnMs = 7 * dayMs
-/** Keys that are valid for less are made for single tasks. */
+/** Shorter-lived keys are meant for one-off tasks, so their expiration is no surprise. */
 const lifeMsMin = 2 * warnMs
 
 export interface KeyWatchDeps {
@@ -16,7 +16,7 @@ export interface KeyWatchDeps {
   readonly logger: Logger
 }
 
-/** Warns of API keys that clients use and that expire, because the node then rejects these clients. */
+/** Warns about expiring API keys that are still in use, since their clients will be locked out. */
 export function watchKeys({ catalog, keyUses, now, logger }: KeyWatchDeps) {
   function ending(): ApiKey[] {
     const { wallMs } = now()
@@ -37,7 +37,7 @@ export function watchKeys({ catalog, keyUses, now, logger }: KeyWatchDeps) {
 
   return {
     warn,
-    /** Names no key, because everyone who reads the state of the mesh sees it. */
+    /** Leaves out the key's name, because anyone who can read the cluster status sees this. */
     hints: (): string[] =>
       ending().map(({ expiresAt }) => {
         const action = 'replace it, see flags-mesh keys list'

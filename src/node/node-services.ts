@@ -19,10 +19,7 @@ function outOfReach(membership: Membership): number {
   return membership.members().filter(({ state }) => state === 'dead').length
 }
 
-/**
- * Returns the place of this node among the live nodes. The node at 0 performs tasks that only one node should do. A
- * suspect keeps its place: it is probably only busy, and would perform the tasks as well.
- */
+/** A suspect keeps its rank: it is probably just busy, and would still run the same jobs. */
 export function rankOf(membership: Pick<Membership, 'self' | 'members'>): number {
   const { id } = membership.self
   return membership.members().filter((member) => isLive(member) && member.id < id).length

@@ -8,16 +8,16 @@ const namedMax = 5
 
 export interface OldCopyDeps {
   readonly rules: Pick<Collection, 'peers'>
-  /** Milliseconds for which no node had used the data before this start. */
+  /** How long the data had been unused before this start. */
   readonly unusedMs: number
   readonly isStarting: () => boolean
   readonly logger: Pick<Logger, 'error'>
 }
 
 /**
- * Acts if the data of this node is too old to merge with a peer (see `DeletionHorizon`). A node that has started on an
- * old copy ends, because it can accept revoked keys. A node whose data is in use continues, so that a stray peer cannot
- * stop a mesh.
+ * Handles data that is too old to merge with a peer (see `DeletionHorizon`). A node that started on an old copy exits,
+ * because it might accept revoked keys. A node whose data was in use keeps running, so that one stray peer cannot take
+ * down a cluster.
  */
 export class OldCopyWatch {
   readonly #deps: OldCopyDeps

@@ -9,7 +9,7 @@ export interface OpenedStore {
   readonly thread: StorageThread | null
 }
 
-/** Opens the store of a node. Call it before other modules load, because a thread reads the disk at the same time. */
+/** Call this before loading other modules, so that the storage thread can read the disk in parallel. */
 export function openStore({ dataDir, cluster, renameMesh }: Config, started?: StorageThread): OpenedStore {
   if (dataDir === memoryOnly) {
     started?.end()

@@ -2,9 +2,9 @@ import type { Logger } from 'pino'
 
 /** The service manager that started the process, such as systemd. */
 export interface ServiceManager {
-  /** Reports that the node responds, and afterwards twice per watchdog period that its event loop works. */
+  /** Signals readiness, then pings the watchdog twice per period to show that the event loop is alive. */
   started(): void
-  /** Reports that the node stops within `limitMs`, which can be longer than the unit allows. */
+  /** Extends the unit's stop timeout to `limitMs`. */
   stopping(limitMs: number): void
 }
 

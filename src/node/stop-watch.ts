@@ -5,11 +5,11 @@ import type { CatalogCore } from '../catalog/catalog.ts'
 import { renamedTo } from '../evaluation/model/former-key.ts'
 import type { NodeServices } from './feature.ts'
 
-/** Milliseconds that each node leaves to the one before it, and the first one to the rest of a write. */
+/** Each node gives the one before it this long to act. The first waits for the rest of the write. */
 const staggerStepMs = 1_000
 /** The first node's delay after a switch-off has raced a rename. The new key stays on until the stop moves there. */
 const urgentDelayMs = 50
-/** Interval of the search in all flags, which repeats failed writes and finds the stops of deleted flags. */
+/** How often to scan all flags, to retry failed writes and clean up stops on deleted flags. */
 const searchEveryMs = 600_000
 
 export interface StopWatch {

@@ -18,8 +18,8 @@ export function checkChanges(changes: readonly RegisterChange[]): ContentHash {
 }
 
 /**
- * Does this work for the next write of the same array, one change per step. It is three quarters of the time of a large
- * write, and the only part that does not depend on the state of the replica.
+ * Runs `checkChanges` ahead of the write, in pausable steps. This is three quarters of a large write's cost, and the
+ * only part that does not depend on the replica's state.
  */
 export function* checkChangesAhead(changes: readonly RegisterChange[]): Generator<undefined, void> {
   const keys = new Set<string>()

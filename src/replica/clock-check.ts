@@ -5,11 +5,11 @@ import type { Address, ReplicaEvent, ReplicaNotes } from './ports.ts'
 
 /** Samples per peer, enough to include one without delay. */
 const clockSamplesMax = 5
-/** Tolerated clock difference. Must be below the maximum lead of a received stamp (500 ms). */
+/** Tolerated clock skew. Must stay below `observedAheadMsMax`. */
 const offsetMsMax = 400
 /**
- * Required number of peers. With two nodes, it is unknown which clock is wrong, and both would reject writes. One peer
- * suffices against a clock before 2026.
+ * Peers needed to outvote this clock. Two nodes cannot tell which of them is wrong, and both would reject writes. One
+ * peer is enough if our clock is before 2026.
  */
 const judgesMin = 2
 /**
@@ -18,13 +18,13 @@ const judgesMin = 2
  */
 const reportLifetimeMs = 60_000
 /**
- * Only members of this duration count, or of half of the node's uptime. An unreachable address cannot stay a member for
- * so long, so a few forged datagrams cannot block writes.
+ * Peers only get a vote after being members for this long, or for half of our uptime. An unreachable address cannot
+ * last that long, so a few forged datagrams cannot block writes.
  */
 const memberForMs = 60_000
 /** Interval between reports to a peer. */
 const notifyIntervalMs = 1_000
-/** Maximum lead of a clock over all others. A larger lead is an error, because a clock without a battery is behind. */
+/** A clock this far ahead of all others must be wrong, since a missing battery only makes a clock fall behind. */
 const yearMs = 366 * 86_400_000
 
 /** The clock of a live member. */
@@ -35,16 +35,13 @@ interface PeerClock {
   readonly samples: number[]
   /** The peer's wall clock minus ours in its last packet, or null. */
   lastOffsetMs: number | null
-  /**
-   * The peer's report that our clock is ahead: the lead, minus the difference between our wall clock and monotonic
-   * clock at that time.
-   */
+  /** How far ahead the peer says we are, minus our wall-to-monotonic offset at that time. */
   reportedAhead: { readonly baseMs: number; readonly atMs: number } | null
   /** Time of our last report to the peer that its clock is ahead. */
   notifiedAtMs: number
 }
 
-/** A difference of the system clock that peers have proved. */
+/** A system clock offset that peers have confirmed. */
 interface Proof {
   readonly offsetMs: number
   /** The system clock minus the monotonic clock. Changes when the system clock is set. */
@@ -88,7 +85,7 @@ export class ClockCheck {
   #correction: Correction | null = null
   #wallMs = 0
 
-  /** `notify` reports to a peer how far its clock is ahead, at least. */
+  /** `notify` tells a peer the minimum by which its clock is ahead. */
   constructor(emit: (event: ReplicaEvent) => void, notify: (now: Now, to: Address, aheadMs: number) => void) {
     this.#emit = emit
     this.#notify = notify
@@ -99,7 +96,7 @@ export class ClockCheck {
     return this.#wallMs
   }
 
-  /** `builtWallMs` is the date of the program. A clock before 2026 continues from there until a later time is known. */
+  /** `builtWallMs` is the build date. If the clock is before 2026, time runs from there until we know better. */
   start(now: Now, builtWallMs?: number): void {
     this.#startedMs = now.monotonicMs
     const isLost = builtWallMs !== undefined && systemMsOf(now) < plausibleWallMsMin
@@ -131,10 +128,7 @@ export class ClockCheck {
     return this.#clocks.get(address)?.lastOffsetMs ?? null
   }
 
-  /**
-   * Processes the clock in a member's packet and reports a lead to it. Returns true if the peer reports a new lead of
-   * our clock.
-   */
+  /** Samples a member's clock, and tells the member if it is ahead. Returns true if it newly says that we are ahead. */
   onPacket(now: Now, from: Address, wallMs: number, aheadMs: number): boolean {
     this.#wallMs = this.#timeAt(now)
     const clock = this.#clocks.get(from)
@@ -183,10 +177,7 @@ export class ClockCheck {
     return this.#correction === null ? systemMsOf(now) : correctedMs(this.#correction, now.monotonicMs)
   }
 
-  /**
-   * Also considers new members. Registers removed because of a wrong clock would be lost, and keeping them longer is
-   * harmless.
-   */
+  /** Counts new members too. Expiring registers by a wrong clock loses data, while keeping them longer is harmless. */
   isUndisputed(now: Now): boolean {
     return this.judge(now) && this.#verdict(now, this.#offsets(now, 0)).trusted
   }
@@ -245,7 +236,7 @@ export class ClockCheck {
     return systemMsOf(now) < this.#stored.systemMs + passedMs - offsetMsMax
   }
 
-  /** Returns the clock differences according to members of this duration. Positive if our clock is behind. */
+  /** Returns our offset from each long-standing member. Positive means that we are behind. */
   #offsets(now: Now, leastMs: number): number[] {
     const offsets: number[] = []
     for (const clock of this.#clocks.values()) {
@@ -286,9 +277,7 @@ function isReportedAhead({ reportedAhead }: PeerClock, now: Now): boolean {
   return reportedAhead !== null && now.monotonicMs - reportedAhead.atMs < reportLifetimeMs
 }
 
-/**
- * Returns the lead of our clock that the peer reported, corrected by later changes of our clock. 0 without a report.
- */
+/** How far ahead the peer said we were, adjusted for any clock change since. 0 without a report. */
 function reportedAheadMs(clock: PeerClock, now: Now): number {
   if (clock.reportedAhead === null || !isReportedAhead(clock, now)) return 0
   return clock.reportedAhead.baseMs + (systemMsOf(now) - now.monotonicMs)

@@ -7,7 +7,7 @@ import type { ReplicaNotes } from './ports.ts'
 import { expiryGridMs, isExpired } from './retention.ts'
 import type { SyncFrame } from './wire/wire-fields.ts'
 
-/** Values of `forgotAtWallMs` in frames that are no time. */
+/** Sentinel values for `forgotAtWallMs` on the wire. */
 export const neverForgot = -1
 const stillForgets = 0
 
@@ -15,13 +15,13 @@ const stillForgets = 0
 const gapMsMax = recentDeletionMs - 2 * expiryGridMs
 
 /**
- * Says which deletions the data of this node may lack (decision 74).
+ * Tracks which deletions this node's data may have missed (decision 74).
  *
- * Nodes keep all tombstones, so copies of any age merge. But version 0.4.0 and earlier remove them after 30 days.
- * Therefore data has one time: when it last was in a mesh with such a node. Nodes that merge take the later one.
+ * Nodes keep tombstones forever, so copies of any age can merge. However, versions up to 0.4.0 drop them after 30 days.
+ * Each copy therefore records when it last shared a cluster with such a node, and a merge keeps the later time.
  *
- * If the time of a peer is more than 30 days later, this node is behind it: the peer may have forgotten deletions that
- * this node never received. An old value of which the peer has no version is then in doubt, and the two do not merge.
+ * If a peer's time is over 30 days after ours, it may have forgotten deletions that we never saw. Any old value that
+ * the peer lacks could then be a deleted one, so the two nodes refuse to merge.
  */
 export class DeletionHorizon {
   #forgotAtWallMs = 0
@@ -45,20 +45,22 @@ export class DeletionHorizon {
     if (this.#hasDeletions) this.#forgotAtWallMs = Math.max(this.#forgotAtWallMs, Math.floor(wallMs))
   }
 
-  /** Returns the time of the sender of a frame. An empty node proves no deletion. */
+  /** Returns the sender's horizon. An empty node is no evidence that anything was deleted. */
   read(now: Now, { forgotAtWallMs, wallMs, root }: SyncFrame): number {
     if (!this.#hasDeletions || forgotAtWallMs === neverForgot || root === emptyRoot) return 0
     return forgotAtWallMs === stillForgets ? Math.min(now.wallMs, wallMs) : forgotAtWallMs
   }
 
-  /** A new node of an earlier release takes the data, and will forget its deletions. Old data keeps its time. */
+  /**
+   * A new node on an older release is about to copy our data, and will forget its deletions. Old data keeps its time.
+   */
   onEarlierNewcomer(now: Now): void {
     if (this.#forgotAtWallMs === 0) this.advanceTo(now.wallMs)
   }
 
   /**
-   * Returns the value for a frame. A new node of an earlier release takes a time for its own absence, and then lets
-   * nothing expire for 30 days. So it receives one only if the data is old.
+   * A new node on an older release would mistake a horizon for its own downtime, and expire nothing for 30 days. So we
+   * only send it one if the data really is old.
    */
   toWire(now: Now, isForEarlierNewcomer: boolean): number {
     return isForEarlierNewcomer && !this.isBehind(now.wallMs) ? stillForgets : this.#forgotAtWallMs || neverForgot
@@ -74,7 +76,7 @@ export class DeletionHorizon {
   }
 }
 
-/** True for a value whose tombstone an earlier release can have removed by this time. */
+/** True if an older release could already have dropped this value's tombstone. */
 export function predates({ stamp, isTombstone }: RegisterHead, forgotAtWallMs: number): boolean {
   return !isTombstone && wallMsOf(stamp) < forgotAtWallMs - recentDeletionMs
 }

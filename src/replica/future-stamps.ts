@@ -24,7 +24,7 @@ export class FutureStamps {
     this.#counters = counters
   }
 
-  /** Lead of the greatest merged stamp over the wall clock in ms, or 0. */
+  /** How far the newest merged stamp is ahead of the wall clock, or 0. */
   leadMs(wallMs: number): number {
     return Math.max(0, this.#greatestWallMs - wallMs)
   }

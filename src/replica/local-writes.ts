@@ -77,8 +77,8 @@ export class LocalWrites {
   }
 
   /**
-   * Two processes can continue from one copy of their memory, and write at the same moment. The writer is a hash of the
-   * write, so equal stamps mean equal records.
+   * Two processes resumed from one VM snapshot can write at the same instant. Hashing the write into the stamp ensures
+   * that equal stamps still mean equal records.
    */
   #writerOf(content: ContentHash, seen: readonly Stamp[]): Writer {
     return content.update(`${this.#salt} ${seen.join()}`).digest('hex').slice(0, 16)

@@ -1,12 +1,9 @@
 import { wallMsOf } from '../base/register.ts'
 import type { RegisterHead, RegisterRecord } from '../crdt/register.ts'
 
-/** Registers expire on the full hour, so that nodes agree despite small clock differences. */
+/** Registers expire on the hour, so that nodes agree despite small clock skew. */
 export const expiryGridMs = 3_600_000
-/**
- * Time after the full hour during which expired registers are rejected. Nodes with nearly correct clocks have removed
- * them by then.
- */
+/** Expired registers are rejected for this long after the hour. By then, every roughly synced node has removed them. */
 const sweepMs = 600_000
 
 /** Defines what a collection keeps. All functions must be pure, so that the roots of all nodes agree. */

@@ -13,11 +13,11 @@ export const keyRoles = ['alert', ...roles] as const
 /** What an alert does: turn the flag off, or set its rollout back to 0 %. */
 export const alertActions = ['off', 'back'] as const
 
-/** The change that an alert makes, in the only namespace and environment of its key. */
+/** What an alert changes, within its key's single namespace and environment. */
 export interface AlertAction {
   readonly flag: string
   readonly action: (typeof alertActions)[number]
-  /** Set if the creator of the key was restricted to environments. The alert then changes none that inherits. */
+  /** Set if the key's creator was restricted by environment, so the alert must not affect inheriting environments. */
   readonly confined?: true
 }
 
@@ -63,8 +63,8 @@ export interface KeySecrets {
 /** API keys as replicated registers. Any node can create, list and revoke them. */
 export interface ApiKeys {
   /**
-   * Returns the secret, which no other call returns. Generates one unless it is `given`. Throws ALREADY_EXISTS if
-   * another key has the given secret, or has had the id in it.
+   * This is the only call that returns the secret, which is generated unless `given`. Throws ALREADY_EXISTS if another
+   * key has that secret or ever had its ID.
    */
   create(key: NewApiKey, options: WriteOptions, given?: string): Promise<{ key: ApiKey; secret: string }>
   /** Sorted by creation. */
@@ -80,8 +80,8 @@ export interface ApiKeys {
    */
   find(id: string, nowMs: number): { readonly key: CallerKey; readonly hash: string } | undefined
   /**
-   * Calls `listener` when any node changes the rights of callers: API keys, grants or ended sessions. Results of
-   * `authenticate` can then be outdated. Returns a function that removes the listener.
+   * Calls `listener` whenever API keys, grants or sessions change on any node, which invalidates earlier results from
+   * `authenticate`. Returns a function that unsubscribes.
    */
   onChange(listener: () => void): () => void
   /** Calls these listeners. For features that grant rights. */
@@ -115,7 +115,7 @@ export function createApiKeys({ table, collection, secrets }: ApiKeysDeps): ApiK
   }
   const keys = table<StoredKey, KeyContent>({ kind: 'key', prefix: 'apikey', read: readKey, onChange: notifyChange })
 
-  /** A given secret of another form has no id. Callers remember the result, so the search is rare. */
+  /** A user-supplied secret contains no ID, so we have to search. That is rare, because callers cache the result. */
   function storedOf(secret: string): StoredKey | undefined {
     const id = secretPattern.exec(secret)?.[1]
     const hash = secrets.sha256(secret)
@@ -134,7 +134,7 @@ export function createApiKeys({ table, collection, secrets }: ApiKeysDeps): ApiK
     async create(wanted, options, given) {
       const id = secretPattern.exec(given ?? '')?.[1] ?? secrets.newId()
       const secret = given ?? `flags_${id}_${secrets.newSecret()}`
-      // The id of a revoked key would make its logins valid again.
+      // Reusing a revoked key's ID would revive its logins.
       if (given !== undefined && (collection.get(`apikey|${id}`) || storedOf(given)))
         throw new FlagsError('ALREADY_EXISTS', 'Another key has this secret, or had its id. Nothing was changed.')
       const origin = await keys.write(id, { hash: secrets.sha256(secret), data: wanted }, wanted, options)
@@ -182,7 +182,7 @@ function isCaller(key: ApiKey): key is CallerKey {
   return key.role !== 'alert'
 }
 
-/** The key of an unreadable register is invalid, as if it were revoked. */
+/** An unreadable key is treated as revoked. */
 function readKey(id: string, { hash, data }: Partial<KeyContent>, written: Origin): StoredKey | undefined {
   if (!data || !keyRoles.includes(data.role) || typeof hash !== 'string') return undefined
   const expiresAtMs = data.expiresAt === undefined ? Number.POSITIVE_INFINITY : Date.parse(data.expiresAt)

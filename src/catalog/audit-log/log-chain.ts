@@ -20,15 +20,9 @@ export interface Verification {
 }
 
 export interface LogChain {
-  /**
-   * Returns the SHA-256 of key, stamp and content as hex. The stamp is included to detect entries with exchanged
-   * stamps.
-   */
+  /** The hash includes the stamp, so that swapping two entries' stamps is detected. */
   hashOf(record: RegisterRecord): string
-  /**
-   * Verifies all entries. A full log can lack a part of the oldest write, such as an import, so missing entries of the
-   * oldest moment are valid.
-   */
+  /** Verifies all entries. A full log may have dropped part of its oldest write, so gaps there are allowed. */
   verify(records: readonly RegisterRecord[], isFull: boolean): Steps<Verification>
 }
 
@@ -41,9 +35,9 @@ export interface LogChainDeps {
 }
 
 /**
- * Links log entries by hash. Each entry refers to the newest entry that its author's node had. The chain branches if
- * nodes write at the same time. To change or remove an entry unnoticed, an attacker would have to change all later
- * entries on all nodes. A missing entry older than all existing ones has expired, and is valid.
+ * Chains log entries by hash. Each entry points to the newest one that its node had, so concurrent writes fork the
+ * chain. To alter or remove an entry unnoticed, an attacker would have to rewrite every later entry on every node. A
+ * missing entry that is older than all others has simply expired.
  */
 export function createLogChain({ sha256, read }: LogChainDeps): LogChain {
   /** The last result. Entries of the same write refer to the same previous entry. */
@@ -90,7 +84,7 @@ export function createLogChain({ sha256, read }: LogChainDeps): LogChain {
   }
 }
 
-/** Returns one entry of each write with fewer entries than it states. A later entry refers to only one of them. */
+/** Returns one entry from each write that is missing some. The chain only points to one entry per write. */
 function incompleteWrites(entries: readonly LogEntry[]): ReadonlySet<LogEntry> {
   const counting = entries.filter(({ resources }) => resources !== undefined)
   const writes = Map.groupBy(counting, ({ version }) => version).values()

@@ -62,7 +62,7 @@ export interface LoggedChange {
   readonly reason?: string
   /** Only for changes of protected environments. */
   readonly approval?: Approval | undefined
-  /** The earlier change to which this entry adds a reason. Such an entry changes nothing, so it has no `registers`. */
+  /** The earlier change that this entry adds a reason to. It changes nothing itself, so it has no `registers`. */
   readonly explains?: Pick<LogEntry, 'version' | 'registers'>
   /** The stops that the change has left. */
   readonly stops?: readonly LoggedStop[] | undefined
@@ -73,8 +73,8 @@ export interface LoggedChange {
   /** The definition after the change, or null for a deletion. */
   readonly after: unknown
   /**
-   * The flag or segment before the change, because the entry that wrote it can expire first. Missing in entries of
-   * earlier releases, and if both definitions together exceed a register.
+   * The previous definition, kept here because the entry that wrote it may expire first. Missing in older releases'
+   * entries, and if both definitions do not fit in one register.
    */
   readonly replaced?: ReplacedDefinition | undefined
   /** Number of flags and segments of the same write. Default: 1. */
@@ -91,7 +91,7 @@ export interface LogEntry extends LoggedChange {
   readonly id: string
   /** The stamp of the change. Equals the new version of the resource on the author's node. */
   readonly version: Stamp
-  /** Wall clock of the author's node in RFC 3339. The stamp can be later, if it follows a stamp ahead of the clock. */
+  /** The writing node's wall clock, in RFC 3339. The stamp can be later if it had to follow one from the future. */
   readonly at: string
   /** Id of the author's node. */
   readonly node: string
@@ -113,10 +113,7 @@ export type LogContext = Pick<LogEntry, 'node' | 'saw' | 'prev' | 'nonce'> & { r
 /** Returns the SHA-256 of bytes, or of a text in UTF-8, as hex. */
 export type Sha256 = (input: string | Uint8Array) => string
 
-/**
- * Returns 128 bits of the SHA-256 of an entry as its id. The content of an entry cannot be replaced, because other
- * content has another id.
- */
+/** An entry's ID is the first 128 bits of its SHA-256, so nobody can replace its content and keep its ID. */
 export function entryIdOf(resource: string, value: Uint8Array, sha256: Sha256): string {
   return sha256(`${resource}\n${sha256(value)}`).slice(0, 32)
 }
@@ -149,7 +146,7 @@ export function writtenAtMs({ stamp, value }: RegisterRecord): number {
   return (value && openEntry(value).atMs) ?? wallMsOf(stamp)
 }
 
-/** Returns undefined for invalid entries, which a holder of the mesh key can write. Only `verify` reports them. */
+/** Returns undefined for an invalid entry, which anyone with the mesh key could write. Only `verify` reports those. */
 export function decodeEntry(
   { key: registerKey, stamp, value }: RegisterRecord,
   by: Pick<Compression, 'inflate'>,
@@ -194,7 +191,7 @@ export function markConflicts(entries: readonly LogEntry[]): LogEntry[] {
   })
 }
 
-/** Returns the changes of a flag or segment that another node had deleted and created again before (decision 5). */
+/** Returns the changes to a generation that another node had already deleted and recreated (decision 5). */
 function ofEndedLives(entries: readonly LogEntry[]): ReadonlySet<LogEntry> {
   const late = new Set<LogEntry>()
   let ended = ''

@@ -5,7 +5,7 @@ import type { RegisterRecord } from '../../crdt/register.ts'
 import { writtenAtMs } from './log-entry.ts'
 import { byTime, type Place, Timeline, type TimelineQuery } from './timeline.ts'
 
-/** Milliseconds by which a stamp can be ahead of the clock of its author's node. */
+/** How far a stamp can be ahead of its node's clock. */
 export const stampAheadMsMax = 3_600_000
 
 /** The entries of one resource. */
@@ -20,7 +20,7 @@ interface About {
 export class LogIndex {
   /** Counted as for the limits of the log. */
   readonly size = { entries: 0, bytes: 0 }
-  /** The order of stamps is that of the writes, also if the clocks of their nodes differ. */
+  /** Stamps follow the order of the writes, even with clock skew. */
   newestStamp = ''
   readonly #resources = new Map<string, About>()
   /** By resource. */

@@ -16,7 +16,7 @@ export interface Resources {
   readonly segments: readonly Segment[]
 }
 
-/** The keys of the flags and segments of a namespace that have changed, also deleted ones. */
+/** The keys of a namespace's changed flags and segments, including deleted ones. */
 type Changed = Record<'flag' | 'segment', Set<string>>
 
 /**
@@ -30,7 +30,7 @@ export function* resourcesAt(deps: PastDocumentDeps, atMs: number, asked?: reado
     throw new FlagsError('NOT_FOUND', message)
   }
   const { log, ruleset } = deps
-  // Before the log is read, which then has every change that these lists contain.
+  // Take these lists before reading the log, so that the log covers every change in them.
   const current = new Map(
     (asked ?? ruleset.namespaces()).map((namespace) => {
       const resources = { flags: ruleset.flags(namespace), segments: ruleset.segments(namespace) }

@@ -97,7 +97,7 @@ export function* registersAt<D, T extends D & Stored>(
   { namespace, key, atMs }: PastQuestion,
 ): Generator<undefined, Iterable<RegisterValue>> {
   const prefix = resourceKey(model.kind, namespace, key)
-  // Before the first pause, because the history lacks the writes that arrive later.
+  // Read this before the first pause, because the history will not include later writes.
   const held = model.get(namespace, key)
   const current = new Map((held ? model.registerKeys(held) : []).map((name) => [name, collection.get(name)]))
   const generation = model.generation(namespace, key)
@@ -151,7 +151,7 @@ function replacedBy<D, T extends D & Stored>(
     .map((register) => ({ ...register, stamp: parts[partName(register.key)] ?? stampIn(before ?? '') }))
 }
 
-/** A holder of the mesh key can forge entries of any shape. */
+/** Anyone with the mesh key could forge an entry of any shape. */
 function definitionIn<D>({ namespace, key }: Pick<LogEntry, 'namespace' | 'key'>, logged: Record<string, unknown>): D {
   return {
     ...logged,
@@ -165,7 +165,7 @@ function definitionIn<D>({ namespace, key }: Pick<LogEntry, 'namespace' | 'key'>
 function isFirstLife(first: LogEntry | undefined, atMs: number, isComplete: boolean): boolean {
   if (first?.before !== null) return false
   if (isComplete) return true
-  // The author of a much later creation can have forgotten a deletion after that time.
+  // By the time of a much later creation, its node may have forgotten an intervening deletion.
   const remembersDeletions = Date.parse(first.at) - atMs < recentDeletionMs
   return remembersDeletions && first.life !== undefined && wallMsOf(first.life.ended) <= atMs
 }

@@ -34,7 +34,7 @@ export function overridingStops({ namespace, key, registers, since, current }: P
     Object.entries(life?.overriding ?? {}).flatMap(([environment, stamp]) => {
       const part = settingsPart('switch', environment)
       const overridden = life?.parts?.[part] ?? life?.gone?.[part] ?? ''
-      // A holder of the mesh key can forge entries of any shape.
+      // Anyone with the mesh key could forge an entry of any shape.
       if (typeof stamp !== 'string' || later.has(stamp) || later.has(overridden)) return []
       // A deleted switch is missing if its entry has expired.
       if ((registers.get(switchKey(environment))?.stamp ?? overridden) !== overridden) return []

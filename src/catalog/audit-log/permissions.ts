@@ -16,17 +16,11 @@ const hiddenActor = { id: '', name: '', from: '' }
 const levels = [
   /** No flag data: node health and the OpenAPI document. */
   'nothing',
-  /**
-   * Keys of changed flags, and the time. Stream tokens have no further access, because logs and browser histories store
-   * URLs.
-   */
+  /** Which flags changed, and when. Stream tokens get no more, because URLs end up in logs and browser histories. */
   'changes',
   /** Values of flags for one context. */
   'values',
-  /**
-   * Rules, for clients that evaluate locally. Browser keys have no further access, and get hashes instead of user ids,
-   * because every visitor can read these keys.
-   */
+  /** Rules, for local evaluation. Browser keys are public, so they stop here and only get hashed user IDs. */
   'rules',
   /** Flags, segments and history, with user ids. */
   'definitions',
@@ -55,8 +49,8 @@ export function sees(holder: KeyHolder, level: Level): boolean {
 }
 
 /**
- * The access of an API key. This class makes all access decisions: every response with flags, segments, keys, webhooks
- * or audit log entries passes through the view of the requesting key (`request.view`).
+ * What a caller may see and change. All access decisions are made here: any response that contains flags, segments,
+ * keys, webhooks or audit log entries is filtered through `request.permissions`.
  */
 export class Permissions {
   /** The namespaces that the key sees; undefined for all. */
@@ -65,7 +59,7 @@ export class Permissions {
   readonly environments: readonly string[] | undefined
   /** Rulesets contain user ids, not their hashes. */
   readonly userIds: boolean
-  /** Flags name their last author, who may have changed an environment that the key does not see. */
+  /** Whether to show a flag's last author, who may have changed an environment that the key cannot see. */
   readonly authors: boolean
   /** True if the key can read the URLs of webhooks, which are often credentials. */
   readonly hookUrls: boolean
@@ -81,7 +75,7 @@ export class Permissions {
     this.hookUrls = holder.role === 'admin' && !holder.namespaces && !holder.environments
   }
 
-  /** Returns the access in one namespace, which several grants can make wider than that in all of them. */
+  /** Returns the permissions in one namespace, where grants can allow more than they do everywhere. */
   within(namespace: string | undefined): Permissions {
     const { scopes, ...holder } = this.#holder
     if (!scopes || !namespace || !includesAll(this.namespaces, [namespace])) return this
@@ -183,8 +177,8 @@ export class Permissions {
   }
 
   /**
-   * Throws FORBIDDEN if the faults of a write are only in environments that the key does not see. Such faults result
-   * from a change of shared settings, and would reveal the others.
+   * A change to shared settings can break a hidden environment. If those are the only faults, throws FORBIDDEN rather
+   * than reveal them.
    */
   checkIssues(namespace: string, issues: readonly InputIssue[]): void {
     if (issues.length > 0 && !issues.some(({ path }) => this.seesPath(path))) this.checkWrite(namespace, ['definition'])
@@ -216,8 +210,8 @@ export class Permissions {
   }
 
   /**
-   * Adds the hidden environments of `held` to a flag that the key has changed. Throws FORBIDDEN if the flag names a
-   * hidden environment, also with equal settings, which would confirm a guess.
+   * Restores the stored flag's hidden environments to an edited copy. Throws FORBIDDEN if the edit mentions a hidden
+   * environment, even with the same settings, since accepting it would confirm a guess.
    */
   complete<T extends object>(held: object, changed: T): T {
     const { environments: all = {}, namespace = '' } = held as FlagLike
@@ -254,7 +248,7 @@ export class Permissions {
     const own = `The key is restricted to the environment ${this.environments.join(', ')}, but the request would change`
     const outside = registers.find((register) => !this.environments?.includes(environmentOf(register) ?? ''))
     if (outside !== undefined) {
-      // The key has not always sent the name, for example with a version from the history.
+      // Do not reveal the environment's name, which may come from the history rather than from the caller.
       const what = environmentOf(outside) === undefined ? 'settings of all environments' : 'another environment'
       const message = `${own} ${what}. Nothing was changed.`
       throw new FlagsError('FORBIDDEN', message, {

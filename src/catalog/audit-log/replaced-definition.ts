@@ -1,9 +1,8 @@
 import { parseJson } from '../../base/json/parse-json.ts'
 
 /**
- * The definition that a write has replaced, as an edit of the JSON of the new one: the number of characters that stay
- * at its start, the text that follows, and the number that stay at its end. A second whole definition would double
- * the entry, also if a write adds one user to a long list.
+ * The previous definition as a splice into the new one's JSON: common prefix length, replaced text, common suffix
+ * length. Storing it in full would double the entry, even when a write adds one user to a long list.
  */
 export type ReplacedDefinition = readonly [start: number, text: string, end: number]
 

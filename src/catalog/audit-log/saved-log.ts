@@ -17,15 +17,15 @@ interface Evidence {
 }
 
 /**
- * White space after the first brace of the first and the last line, so that a missing end is found. Earlier releases
- * and other programs ignore it.
+ * Whitespace after the opening brace marks the first and last lines, so that truncation is detected. Older releases and
+ * other JSON parsers ignore it.
  */
 const beginning = ' '
 const end = '\t'
 
 /**
- * Returns the number of lines of a file as white space for the end of each line, in binary with a tab for 1. It
- * reveals missing entries that no other entry refers to. Earlier releases reject additional lines and properties.
+ * Encodes the file's line count as trailing whitespace, in binary with a tab for 1. This reveals missing entries that
+ * nothing points to. It has to be whitespace, because older releases reject extra lines and properties.
  */
 function countMark(lines: number): string {
   return lines.toString(2).replaceAll('0', ' ').replaceAll('1', '\t')
@@ -63,7 +63,7 @@ export interface SavedVerification extends Verification {
   readonly changed: readonly number[]
   /** The last lines of files that lack their end. */
   readonly cut: readonly number[]
-  /** The last lines of files that have another number of lines than they state, or lack their beginning. */
+  /** The last line of each file that has the wrong line count or is missing its beginning. */
   readonly miscounted: readonly number[]
   /** False if the files have no marks, so that missing entries at the end are not found. */
   readonly isMarked: boolean
@@ -117,7 +117,7 @@ export async function verifySavedLog(
   return { ...found, changed, cut, miscounted, isMarked }
 }
 
-/** Returns undefined for a line that is no entry, or that differs from its register. */
+/** Returns undefined if the line is not an entry or does not match its register. */
 function readLine(line: string, sha256: Sha256, inflate: Inflate) {
   try {
     const { register: key, value, ...shown } = parseJson(line) as Evidence & LogEntry

@@ -58,7 +58,7 @@ function reasonOf(definition: FlagDefinition, atMs: number, registers: readonly 
   return `The schedule turned the flag ${step?.enabled ? 'on' : 'off'}.`
 }
 
-/** A week contains each change of recurring hours once. More of them would hide the changes of people. */
+/** One week shows each recurring change once. Any more would bury the changes that people made. */
 const recurringMs = 7 * 86_400_000
 
 /**

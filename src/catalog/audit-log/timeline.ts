@@ -9,7 +9,7 @@ export interface Place {
   readonly registerKey: string
 }
 
-/** Removed entries are cleared when they reach this share. A full log loses an entry with every write. */
+/** A full log loses an entry on every write, so removed entries are only compacted once they reach this share. */
 const gonePart = 1 / 8
 
 /** The log entries in chronological order. Most arrive in this order, and need no sorting. */
@@ -54,7 +54,7 @@ export class Timeline {
     }
   }
 
-  /** Replaces the array, because a search can be pausing in it. */
+  /** Copy on write, because a paused search may be iterating over the array. */
   #sort(): void {
     if (!this.#sorted) this.#places = this.#places.toSorted(byTime)
     this.#sorted = true

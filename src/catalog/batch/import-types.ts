@@ -22,7 +22,7 @@ export interface ImportOptions {
   readonly turnOn?: boolean
   /** The paths of flags and segments in the original file, if its format differs. */
   readonly origins?: { readonly flags: readonly string[]; readonly segments: readonly string[] }
-  /** Maps segments to the one without which they are not imported, by position. */
+  /** Maps each dependent segment to the one it must be imported with, by position. */
   readonly partOf?: ReadonlyMap<number, number>
   /** Definitions that an earlier step skipped. */
   readonly skipped?: readonly InputIssue[]
@@ -47,10 +47,7 @@ export type ImportCounts = BatchReport
 export interface ImportReport {
   /** True for a dry run, otherwise absent. */
   readonly dryRun?: boolean
-  /**
-   * Only for dry runs: identifies the planned changes and the versions that they replace. As `If-Match` of an import,
-   * it ensures that the import makes exactly these changes.
-   */
+  /** Dry runs only. Pass it to the import as `If-Match` to make sure that it applies exactly these changes. */
   readonly plan?: string
   /** Only for dry runs: the protected environments that the import affects. Absent if it requires no approval. */
   readonly approvals?: readonly RequiredApproval[]

@@ -18,8 +18,8 @@ interface Skipping {
 }
 
 /**
- * Returns the ids of stored definitions that an import with the mode `replace` must not delete, although it does not
- * write them: those that the document contains with an issue, and all to which they refer.
+ * Returns the stored definitions that a `replace` import neither writes nor deletes: those that are invalid in the
+ * document, and everything they refer to.
  */
 export function keptBy({ flags, segments, namespace, keys = [], written }: Skipping, stored: DefinitionSource) {
   const bare = keys.map((key) => ({ key }))

@@ -13,7 +13,7 @@ export interface DetailedChange extends PlannedChange {
   readonly after?: object | undefined
 }
 
-/** Maximum characters of all definitions in the report of a dry run. People read the first ones. */
+/** Caps the definitions in a dry run's report. People only read the first few anyway. */
 const definitionCharactersMax = 1_000_000
 
 /** The changes in the report of a dry run. */

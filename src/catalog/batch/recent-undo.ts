@@ -17,8 +17,9 @@ export interface RecentUndoDeps {
 }
 
 /**
- * Returns whether authors undo their own change that needed no approval, such as turning off a flag by mistake. The
- * protected and frozen environments then serve again what they served a few minutes ago, unless it has changed since.
+ * True if the author is undoing their own recent change that needed no approval, such as an accidental switch-off. That
+ * only returns protected and frozen environments to what they served minutes ago, provided that nothing else has
+ * changed.
  */
 export function isRecentUndo(
   { policies, ruleset, now }: RecentUndoDeps,

@@ -26,8 +26,8 @@ export interface RenameDeps {
 }
 
 /**
- * Gives a flag a new key in one write. All users keep their variation, references and stops follow it, and the former
- * key stays a name of the flag. Throws FLAG_NOT_FOUND, ALREADY_EXISTS and the errors of `applyBatch`.
+ * Renames a flag in one write. Users keep their variation, references and stops move along, and the old key becomes an
+ * alias. Throws FLAG_NOT_FOUND, ALREADY_EXISTS and whatever `applyBatch` throws.
  */
 export async function renameFlag(
   { ruleset, applyBatch, yieldEvery }: RenameDeps,

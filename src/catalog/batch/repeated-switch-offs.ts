@@ -3,8 +3,8 @@ import type { ChangeLog } from '../audit-log/change-log.ts'
 import type { LogEntry } from '../audit-log/log-entry.ts'
 
 /**
- * Returns the entry with the directly adjacent ones in which its author has only repeated the same switch-off, oldest
- * first. A retry is no new decision, so an undo treats them as one write.
+ * Returns the entry along with any adjacent retries of the same switch-off, oldest first. A retry is not a new
+ * decision, so an undo treats them as one write.
  */
 export function withRepetitions(
   log: Pick<ChangeLog, 'history' | 'definitionBefore'>,

@@ -26,8 +26,8 @@ export interface StopSettlerDeps {
 }
 
 /**
- * Brings the registers of a flag into line with its stops after a merge. Evaluations on this node do not wait for it,
- * but the nodes of earlier releases know only the switches. Also keeps former keys up to date.
+ * Updates a flag's registers to match its stops after a merge. This node's evaluations do not need that, but older
+ * releases only look at the switches. Also keeps former keys up to date.
  */
 export class StopSettler {
   readonly #deps: StopSettlerDeps
@@ -67,8 +67,8 @@ export class StopSettler {
   }
 
   /**
-   * Returns the flag that a former key names, and undefined for other keys. A whole definition that is concurrent with
-   * the rename, or from an earlier release, removes the mark of a former key. The nodes that have seen it restore it.
+   * Resolves a former key to its flag, or returns undefined. A full definition can erase the alias mark if it races the
+   * rename or comes from an older release, so nodes that have seen the mark restore it.
    */
   #renamed(namespace: string, key: string): Flag | undefined {
     const { ruleset } = this.#deps
@@ -134,7 +134,7 @@ export class StopSettler {
   }
 }
 
-/** Describes a stop for a reason, which also keys that see no authors can read. */
+/** Leaves out the author, because keys that may not see authors can still read reasons. */
 function withoutAuthor(stop: FlagStop): string {
   return stopText({ ...stop, by: undefined, reason: undefined })
 }

@@ -22,8 +22,8 @@ export interface ChangedUsers extends Written<Segment> {
 }
 
 /**
- * Adds and removes included users. Of a long list, it writes only small parts, because the audit log and each client
- * receive everything that a write changes. Throws the errors of `revise`.
+ * Adds and removes included users. In a long list, it only rewrites small parts, because everything that a write
+ * changes goes to the audit log and to every client. Throws whatever `revise` throws.
  */
 export async function changeUsers(
   deps: Deps,

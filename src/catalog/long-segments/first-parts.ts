@@ -9,11 +9,11 @@ import { charactersOf, newListsMax } from '../model/user-lists.ts'
  * write changes.
  */
 
-/** Characters from which a list gets parts: 820 UUIDs, or 17 KB in the audit log. */
+/** Lists are split above this size: about 820 UUIDs, or 17 KB in the audit log. */
 const partedCharactersMin = 32_000
-/** Share of the users that a small change adds and removes. */
+/** A change counts as small if it adds and removes at most this share of the users. */
 const changedShareMax = 0.1
-/** Errors that the first parts of a segment can cause, such as for a long key. The list then stays whole. */
+/** Errors that splitting a segment can cause, for example if its key is long. The list then stays in one piece. */
 const causedByParts: readonly ErrorCode[] = ['INVALID', 'MALFORMED', 'RULESET_TOO_LARGE']
 
 /** Returns whether a segment without parts is long enough for them, and their keys are free. */

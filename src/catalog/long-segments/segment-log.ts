@@ -85,7 +85,7 @@ function shortened(users: readonly string[]): readonly string[] {
   })
 }
 
-/** Maximum characters of the added users of a long segment in an entry, and of the removed ones. */
+/** Caps the added users, and separately the removed users, in a long segment's entry. */
 const shownCharactersMax = 100_000
 
 /**

@@ -14,8 +14,8 @@ interface FlagView {
 type Varied = Pick<FlagDefinition, 'namespace' | 'key' | 'variations'>
 
 /**
- * Returns warnings for flags that require a variation which a change removes, for example by a new name. They would
- * serve their off variation to all users.
+ * Warns about flags that require a variation that is being removed or renamed, since they would fall back to their off
+ * variation for everyone.
  */
 export function brokenBy(source: DefinitionSource, before: Varied, after: Varied, view?: FlagView): Warning[] {
   // Searching all flags would double the time of each write.

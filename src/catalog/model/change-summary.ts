@@ -7,7 +7,7 @@ import { joinParts, type ReadSegment, wholeKeyOf } from './segment-parts.ts'
 
 type Resource = Pick<ResourceChange, 'kind' | 'namespace' | 'key'>
 
-/** Changes as users know them: a segment that is stored in parts counts as one (see `long-segments.ts`). */
+/** Changes as users see them, where a split segment counts as one (see `long-segments.ts`). */
 export class ChangeSummary {
   readonly #changes: ReadonlyMap<string, ResourceChange>
   readonly #stored: (namespace: string, key: string) => Segment | undefined

@@ -36,7 +36,7 @@ export function differences(before: unknown, after: unknown): Difference[] {
   return found
 }
 
-/** Returns the position of the object, such as a rule, that is all that changed in a list or was added at its end. */
+/** Returns the index of the only changed or appended item in a list, such as a rule. */
 function onlyDifferentItem(left: unknown, right: unknown): number | undefined {
   if (!Array.isArray(left) || !Array.isArray(right) || left.length === 0) return undefined
   const longer = left.length > right.length ? left : right

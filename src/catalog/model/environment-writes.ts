@@ -19,7 +19,7 @@ const addedByServer: ReadonlySet<string> = new Set([
 const identity: ReadonlySet<string> = new Set(['key', 'namespace'])
 /** Properties that all environments of a flag share. */
 const shared: ReadonlySet<string> = new Set(definitionProperties)
-/** Values that remove a setting in one environment while the flag itself has it. */
+/** Values that clear an inherited setting in one environment. */
 const emptySettings: Readonly<Record<string, unknown>> = { overrides: {}, rules: [], prerequisites: [] }
 
 /**

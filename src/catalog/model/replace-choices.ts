@@ -2,7 +2,7 @@ import { rolloutOf } from '../../authoring/edits/keep-hashes.ts'
 import { isObject } from '../../base/is-object.ts'
 import type { Targeting } from '../../evaluation/model/model.ts'
 
-/** Properties of which a fallthrough has exactly one. */
+/** A fallthrough has exactly one of these properties. */
 const serveKinds = ['variation', 'rollout', 'jsonLogic']
 /** Properties of which a condition has exactly one. */
 const conditionKinds = ['attribute', 'all', 'any', 'not', 'some', 'every', 'segment', 'flag', 'bucket', 'jsonLogic']

@@ -17,7 +17,7 @@ export interface Revision {
   readonly kind: 'flag' | 'segment'
   readonly namespace: string
   readonly key: string
-  /** Returns the new body, null to delete the resource, or undefined to keep it. `held` is the current definition. */
+  /** Receives the current definition, and returns the new body, null to delete it, or undefined to keep it. */
   revise(held: object | undefined): unknown
 }
 

@@ -36,7 +36,7 @@ export interface Stored {
 /** The differences between flags and segments. `D` is the definition, `T` the stored resource. */
 export interface ResourceModel<D, T extends D & Stored> {
   readonly kind: 'flag' | 'segment'
-  /** Checks a body. Throws MALFORMED or INVALID. Ignores issues that `held`, the replaced resource, already has. */
+  /** Validates a body, tolerating issues that the stored resource already has. Throws MALFORMED or INVALID. */
   parse(namespace: string, body: unknown, held?: D): D
   /** Parses the result of a patch, and adds the defaults of features. Earlier versions use `parse`, to stay exact. */
   parseEdit(namespace: string, body: unknown, held?: D): D
@@ -50,7 +50,7 @@ export interface ResourceModel<D, T extends D & Stored> {
    * do not see all environments.
    */
   settle(definition: D): D
-  /** Adds the implicit changes of a merge patch of `held`. */
+  /** Adds the changes that a merge patch implies for the stored resource. */
   patch(body: object, held: D): object
   /** Returns warnings for the parts of a valid body that `definition`, its result, does not have. */
   ignored(body: unknown, definition: D, held?: D): readonly Warning[]

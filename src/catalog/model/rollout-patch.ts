@@ -50,7 +50,7 @@ export function rolloutPatch(flag: Flag, request: RolloutRequest, nowMs: number)
   const patch: { fallthrough: object; rules?: object } = { fallthrough }
   if (keepExisting !== undefined) {
     const former = { flag, targeting, weights: weightsOf(targeting.fallthrough, nowMs) }
-    // The percentages of a flag that is off reach no user. A rule would give them to all existing users later.
+    // While the flag is off, nobody has the feature. A rule would later hand it to all existing users.
     const isOn = isOnAt(settingsIn(flag, environment), nowMs)
     // Stored variations can also differ from the current ones, for example after a user signs in.
     if (keepExisting === assignedAttribute || (isOn && loseVariation(former, weightsOf(serve, nowMs))))

@@ -34,13 +34,13 @@ export interface ScheduleDeps {
   /** Called in chronological order. */
   readonly onElapsed: (elapsed: readonly DueChange[]) => void
   /**
-   * Called with changes whose time had passed when this node took their flags and segments: while a write was stored or
-   * on its way, or while the node was off. Can repeat earlier changes.
+   * Reports scheduled changes that were already due when their write arrived, whether because of replication lag or
+   * downtime. May repeat earlier ones.
    */
   readonly onMissed: (missed: readonly DueChange[]) => void
 }
 
-/** Recurring windows have no end in the past. This is longer than a webhook receives old changes. */
+/** Recurring windows go back forever, so stop a little beyond the oldest change that webhooks would deliver. */
 const windowsMissedMs = 2 * 86_400_000
 const minuteMs = 60_000
 
@@ -112,7 +112,9 @@ export function createSchedule({ ruleset, now, delay, yieldEvery, onElapsed, onM
   }
 }
 
-/** Windows begin and end with a minute, so most writes are too recent. To find past changes takes milliseconds. */
+/**
+ * Finding past windows takes milliseconds. They start and end on the minute, so most writes are too recent to need it.
+ */
 function hasMissedWindows(resource: Flag | Segment, nowMs: number): boolean {
   return Math.floor(Date.parse(resource.updatedAt) / minuteMs) < Math.floor(nowMs / minuteMs) && isRecurring(resource)
 }

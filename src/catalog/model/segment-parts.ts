@@ -14,8 +14,8 @@ export type SegmentBody = Partial<SegmentDefinition> & { readonly key: string }
 export type ReadSegment = (key: string) => SegmentDefinition | undefined
 
 /**
- * Returns whether to store a body in parts: one with a long list of users, and every later version of that segment. A
- * shorter list keeps its parts, because another node can change them at the same time.
+ * A segment is split once its user list is long, and stays split even if the list shrinks, because another node may be
+ * changing its parts concurrently.
  */
 export function needsParts(body: unknown, held: SegmentDefinition | undefined): body is SegmentBody {
   if (!isObject(body) || partKeysOf(body).length > 0) return false

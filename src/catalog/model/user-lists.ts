@@ -2,11 +2,11 @@
 export const partCharactersMax = 250_000
 /** Characters of a part that receives single users: 410 UUIDs. The audit log stores the part with each of them. */
 const partCharactersMin = 16_000
-/** Parts into which many new users are divided, so that the removal of one writes a small part too. */
+/** A bulk addition is spread over this many parts, so that removing one user later is still a small write. */
 const partsAtOnce = 16
 /**
- * Parts up to which single users get small ones. An evaluation looks into each part, and nodes of earlier releases
- * need one of Unleash's 100 strategies for each.
+ * Caps the number of small parts. An evaluation checks each one, and older releases spend one of Unleash's 100
+ * strategies on each.
  */
 const smallPartsMax = 96
 /** Factor by which insertions can enlarge a part before a replacement divides the whole list again. */

@@ -8,10 +8,7 @@ import type { Collection } from '../../replica/ports.ts'
 import { createSchedule, type DueChange, type Schedule, type ScheduleDeps } from '../model/schedule.ts'
 import { resourceOf } from '../writes/write-format.ts'
 
-/**
- * From this number of registers, the node compiles a change before the first evaluation. A commit of concurrent writes
- * usually has fewer.
- */
+/** Changes this large are compiled before the first evaluation. A group commit is usually smaller. */
 const compiledAheadMin = 300
 
 export interface RulesetUpdaterDeps extends Pick<ScheduleDeps, 'now' | 'delay'> {
@@ -21,8 +18,8 @@ export interface RulesetUpdaterDeps extends Pick<ScheduleDeps, 'now' | 'delay'> 
 }
 
 /**
- * Applies changes of the replica to the ruleset, and notifies listeners. Prepares a large change in the background and
- * activates it as a whole. Other changes do not wait for it.
+ * Applies replica changes to the ruleset and notifies listeners. Large changes are prepared in the background and
+ * activated atomically, without blocking other changes.
  */
 export class RulesetUpdater {
   /** Notifies after every change of the root. See `Catalog`. */
@@ -34,8 +31,8 @@ export class RulesetUpdater {
   readonly #deps: RulesetUpdaterDeps
   readonly #schedule: Schedule
   /**
-   * Registers of large writes that the replica has merged, and that are not yet active. Each has the value of its
-   * write, because the replica can merge the next one meanwhile, or that of a later change that is active.
+   * Registers from large writes that are merged but not active yet. We keep their values here, because the replica may
+   * merge newer ones in the meantime. A later change that is already active replaces them.
    */
   readonly #staged = new Map<number, Map<string, RegisterValue>>()
   /** The registers of peers among them, by flag or segment. */
@@ -123,7 +120,7 @@ export class RulesetUpdater {
   #tell({ namespaces }: AppliedChange, wasPrepared: boolean): void {
     const root = this.#deps.collection.root()
     this.#root = this.#staged.size > 0 ? interimRoot(root, ++this.#passed) : root
-    // Also for changes without a namespace, such as API keys, because listeners identify the ruleset by its root.
+    // Notify even if no namespace changed, as with API keys, because listeners identify the ruleset by its root.
     this.changes.tell({ root: this.#root, namespaces, wasPrepared })
   }
 
@@ -163,7 +160,7 @@ export class RulesetUpdater {
     return [...all]
   }
 
-  /** Passes registers on one by one, because a list of all that a start loads would need much memory. */
+  /** Streams the registers, because a list of everything loaded at startup would take a lot of memory. */
   *#activate(registers: Iterable<RegisterValue>): Iterable<RegisterValue> {
     for (const value of registers) {
       this.#noteActive(value)
@@ -254,10 +251,7 @@ function* values(collection: Pick<Collection, 'getLazy'>, registerKeys: readonly
 /** A change, and the resulting root. */
 export interface CatalogChange extends AppliedChange {
   readonly root: string
-  /**
-   * True for a change that was too large for one turn of the event loop. Listeners then received its registers before
-   * it was activated.
-   */
+  /** True if the change was too large to apply without yielding, so listeners got its registers before activation. */
   readonly wasPrepared: boolean
   /** Scheduled changes without a write. `root` stays the same. */
   readonly elapsed?: readonly DueChange[]

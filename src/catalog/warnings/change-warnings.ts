@@ -190,7 +190,7 @@ function surroundingsOf(ruleset: Ruleset, changes: readonly ResourceChange[]): S
   }
 }
 
-/** Returns the first warnings of each kind, so that many harmless ones do not hide another one. Counts the others. */
+/** Keeps the first few warnings of each kind and counts the rest, so that harmless ones cannot bury a serious one. */
 export function shownWarnings(warnings: readonly Warning[]): readonly Warning[] {
   const counts = new Map<string, number>()
   const shown = warnings.filter(({ code }) => {

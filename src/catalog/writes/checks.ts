@@ -19,8 +19,8 @@ import { checkReleases } from './releases/check-releases.ts'
 import { checkStops } from './stops/check-stops.ts'
 
 /**
- * The checks of every write of flags and segments, also of dry runs and previews. `WriteChecker` runs them. A feature
- * adds its check with `catalog.policies.add`.
+ * Every flag and segment write goes through these checks, including dry runs and previews. `WriteChecker` runs them,
+ * and features add their own with `catalog.policies.add`.
  */
 export const checks: readonly Check[] = [
   checkReferences,
@@ -51,7 +51,7 @@ function* checkReferences(write: PendingWrite): Iterable<Finding | undefined> {
     const change = (kind === 'flag' ? flag : segment)[index] as ResourceChange
     yield faults.length > 0 ? { change, faults } : undefined
     if (faults.length > 0 || steps <= evaluationStepsMax) continue
-    // Batches have a higher limit, so that the export of an earlier release stays valid.
+    // Batches get a higher limit, so that exports from older releases stay valid.
     result ??= resultOf(write)
     const costly = referenceIssues(change, stored, result).find(({ excess }) => excess !== undefined)
     if (!costly) continue
@@ -96,7 +96,7 @@ export function issuesIn({ faults, summary }: FlagsError): readonly InputIssue[]
   return faults.length > 0 ? faults : [{ path: '', message: summary }]
 }
 
-/** Keeps a former key a name of its flag, such as against a file from before the rename. */
+/** Keeps a former key working as an alias, even if someone applies a file from before the rename. */
 function* checkFormerKeys(write: PendingWrite): Iterable<Finding | undefined> {
   const separating = write.changes.filter(
     ({ kind, before, after }) => kind === 'flag' && after && renamedTo(before as Flag | null) && !renamedTo(after),

@@ -57,7 +57,7 @@ export function resolveEnvironment(
 /** Throws INVALID unless a write names an environment that exists. */
 export function requireEnvironment(ruleset: EnvironmentSource, place: Place): void {
   const { namespace, environment: name, view } = place
-  // The check of the rights rejects the others, without revealing whether they exist.
+  // The permission check rejects the others without revealing whether they exist.
   const isUnknown = (seen: string) =>
     (view?.seesEnvironment(seen) ?? true) && ruleset.environment(namespace, seen) !== seen
   if (isInitialized(ruleset) && (name === undefined || isUnknown(name))) {
@@ -74,8 +74,8 @@ export function namedByRequest(ruleset: EnvironmentSource, place: WritePlace): N
 }
 
 /**
- * Returns what an unvalidated merge patch of a whole flag names. Throws the errors of `requireEnvironment`, also if
- * the patch changes nothing.
+ * Returns the environments that an unvalidated merge patch names. Throws whatever `requireEnvironment` throws, even for
+ * a patch that changes nothing.
  */
 export function namedByPatch(
   ruleset: EnvironmentSource,

@@ -2,7 +2,7 @@ import { FlagsError } from '../../base/errors.ts'
 import { diskBytesPerMsMin, diskStallMs } from '../../base/limits.ts'
 import { RunningClock } from '../../base/running-clock.ts'
 
-/** Interval of the checks for writes that the disk does not confirm. */
+/** How often to look for overdue writes. */
 const checkEveryMs = 250
 
 interface Waiting {
@@ -12,9 +12,9 @@ interface Waiting {
 }
 
 /**
- * Local writes that wait for the disk. A slow disk only delays them. If it reports nothing for `diskStallMs`, all of
- * them are overdue, and their callers get a response. They can still take effect, so no other write starts until the
- * disk reports their results.
+ * Tracks local writes that are waiting for the disk. A slow disk only delays them, but after `diskStallMs` without
+ * progress, they are all overdue and their callers get an error. They may still take effect, so no other write starts
+ * until the disk has answered.
  */
 export class DiskWaits {
   readonly #delay: (ms: number) => Promise<void>

@@ -10,7 +10,7 @@ import type { AckRequest, Replication, WriteOptions } from './write-options.ts'
 
 /** Default time to wait for the disks of peers. */
 const diskAckMs = 500
-/** Further time for slow peers to fetch and compile a large write. A new flag has four registers. */
+/** Extra time for slow peers to fetch and compile a large write. A new flag has four registers. */
 const peerWaitMsPerRegister = 1
 /** Time that a freeze or protection waits for an import that a peer is already storing. */
 const restrictionWaitMs = 30_000
@@ -24,7 +24,7 @@ export interface DurableWrite {
 
 type StoreOptions = Pick<WriteOptions, 'ack' | 'slot'>
 
-/** Converts tickets and events of the replica to promises. */
+/** Turns the replica's tickets and events into promises. */
 export interface DurableWrites {
   /**
    * Resolves when the write is visible and on the disk of this node. Throws WRITE_UNCONFIRMED or STORAGE_UNAVAILABLE:
@@ -37,8 +37,8 @@ export interface DurableWrites {
    */
   check(): void
   /**
-   * Returns the nodes that have the current state, for a write without changes. It waits for the writes in progress,
-   * because it can repeat one of them. Throws STORAGE_UNAVAILABLE while a write is overdue.
+   * For a write that changes nothing, returns the nodes that have the current state. It may be a retry of a write in
+   * progress, so it waits for those. Throws STORAGE_UNAVAILABLE while a write is overdue.
    */
   writeNothing(options: StoreOptions): Promise<Replication>
   /** True while a large write has passed the policies, but not all nodes serve it yet. */
@@ -123,7 +123,7 @@ export function createDurableWrites({ collection, servingPeers, now, delay }: Du
       const options = { wantAck: wanted > 0, servedWithinMs: isAwaited ? limitMs : undefined }
       const { id, stamp } = collection.write(begun, changes, options)
       const bytes = changes.reduce((sum, { value }) => sum + (value?.length ?? 0), 0)
-      // Both start before the write is visible, because a fast peer can be first.
+      // Start listening before the write is visible here, because a fast peer can confirm first.
       const onDisks = awaitDisks(stamp, ack, wanted)
       const served = isAwaited ? servingPeers.awaitWrite(stamp) : undefined
       // A freeze is not in force while peers are still activating an earlier write.
@@ -165,7 +165,7 @@ export function createDurableWrites({ collection, servingPeers, now, delay }: Du
   }
 }
 
-/** Returns the number of other nodes that must store the write. A majority is one of all live nodes. */
+/** Returns how many peers must store the write. A majority is counted among live nodes only. */
 function disksWanted(ack: AckRequest['ack'], alive: number): number {
   if (ack === 'one') return Math.min(1, alive - 1)
   if (ack === 'majority') return Math.floor(alive / 2)

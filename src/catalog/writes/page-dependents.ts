@@ -12,9 +12,8 @@ interface FlagChange extends ResourceChange {
 }
 
 /**
- * Finds flags that become for servers only while a flag of pages refers to them. Pages evaluate with their own ruleset,
- * so that flag would fail there. Batches and imports keep such a flag available to pages. They never publish a flag
- * that pages did not receive before.
+ * Finds flags that become server-only while a browser flag depends on them, which would break that flag in browsers.
+ * Batches and imports keep such a flag available instead, but never expose one that was hidden before.
  */
 export function* checkPageDependents(write: PendingWrite): Iterable<Finding | undefined> {
   const hiding = write.changes.filter(hidesFlag)

@@ -18,7 +18,7 @@ export interface Restriction extends Origin {
   readonly approvals?: number
 }
 
-/** A rule for the definitions of flags and segments. Imports report its faults for each definition. */
+/** A rule for flag and segment definitions. Imports report its faults per definition. */
 export interface DefinitionPolicy {
   /** Throws INVALID. */
   validate(change: ResourceChange): void
@@ -64,8 +64,8 @@ type Affected = readonly (readonly [EnvironmentPolicy, readonly Restriction[]])[
 /** The policies of all features. `WriteChecker` applies them to every write of flags and segments. */
 export class WritePolicies {
   /**
-   * Changes of restricted environments on this node since its start, by the reason why they were allowed. `concurrent`
-   * counts changes that a separated node allowed.
+   * Counts this node's changes to restricted environments by why they were allowed. `concurrent` is for changes that a
+   * partitioned node allowed.
    */
   readonly counts = { approved: 0, emergency: 0, reviewed: 0, automatic: 0, concurrent: 0 }
   readonly #ofDefinitions: DefinitionPolicy[] = []

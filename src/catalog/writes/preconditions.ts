@@ -41,7 +41,7 @@ export function checkAllPreconditions(
   const { ifMatch } = expected
   for (const target of targets) checkPreconditions(target, expected, (version) => version <= (ifMatch ?? ''))
   if (ifMatch === undefined || ifMatch === '*' || targets.some(({ before }) => before?.version === ifMatch)) return
-  // The client can have seen changes that this node lacks.
+  // The client may have seen changes that have not reached this node.
   if (log.hasWrite(stampIn(ifMatch))) return
   const message = `This node does not have the version ${ifMatch}. Nothing was changed. Read the flags again.`
   throw new FlagsError('VERSION_MISMATCH', message)

@@ -62,8 +62,8 @@ export class RegisterTable<Row, Content extends object> {
   }
 
   /**
-   * Replaces a row, or deletes it for null. `after` is the definition for the audit log. Throws VERSION_MISMATCH. Its
-   * version is in no response, so clients can require only that the row exists or is new.
+   * Replaces a row, or deletes it if null. `after` is what the audit log shows. Clients never see row versions, so
+   * VERSION_MISMATCH only means that the row was expected to exist or to be new.
    */
   async write(id: string, content: Content | null, after: object | null, options: WriteOptions): Promise<Origin> {
     const { collection, writes, log } = this.#deps

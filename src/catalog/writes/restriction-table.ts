@@ -15,7 +15,7 @@ export class RestrictionTable<Row extends Restriction, Data> {
   readonly #table: RegisterTable<Row, { data: Data }>
   /** `protected` or `frozen`. */
   readonly #state: string
-  /** The rows of all namespaces, as single namespaces see them. */
+  /** The cluster-wide rows, as each namespace sees them. */
   readonly #copies = new WeakMap<Row, (namespace: string) => Row>()
 
   constructor(table: RegisterTable<Row, { data: Data }>, state: string) {

@@ -10,13 +10,13 @@ const decoder = new TextDecoder()
 const startBytes = 120
 
 /**
- * Decides whether the later of two writes may replace the earlier one. A change of a deleted flag or segment must not
- * replace a setting after it was created again, and an automatic write must not replace a person's that it has not
- * seen. Returns undefined if it may, otherwise the earlier value with a stamp directly after the later one. All nodes
- * compute the same record, so this needs no coordination, and nodes of earlier releases merge it like any other write.
+ * Decides whether the later of two writes may replace the earlier one. It may not if it edits a generation that has
+ * since been deleted and recreated, or if it is automatic and has not seen a person's write. In those cases, returns
+ * the earlier value restamped to just after the later one. Every node computes the same record, so no coordination is
+ * needed, and older releases merge it like any other write.
  *
- * A tombstone does not name its life. `birthOfDeletion` returns it if the log entry of the deletion arrived together
- * with one of them.
+ * Tombstones do not record their generation. `birthOfDeletion` recovers it if the deletion's log entry arrived along
+ * with either write.
  */
 export function revive(
   winner: RegisterRecord,
@@ -43,7 +43,7 @@ function reviveUnseenWrite(winner: RegisterRecord, loser: RegisterRecord): Regis
 }
 
 function reviveLaterLife(...[winner, loser, birthOfDeletion]: Parameters<typeof revive>): RegisterRecord | undefined {
-  // Most values belong to the first life, so their envelope need not be parsed.
+  // Most values belong to the first generation, so we can skip parsing their envelope.
   if (!loser.value || readStart(loser).includes('"ended":""')) return undefined
   if (!parseRegisterKey(loser.key)) return undefined
   const kept = open(loser)

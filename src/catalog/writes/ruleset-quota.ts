@@ -27,12 +27,12 @@ export interface RulesetMemory {
   roomBytes(): number
 }
 
-/** Share of `fittingBytes` from which the node measures. Below it, a write needs no system call, and nothing warns. */
+/** Free memory is only measured above this share of `fittingBytes`, which saves most writes a system call. */
 const shareMeasured = 0.7
 
 /**
- * Returns the lower limit of the setting and the memory. Lists of users need a third of the memory of flags, and SDKs
- * of other servers double it, so the free memory decides beyond the size that always fits.
+ * Returns the lower of the configured limit and what fits in memory. User lists take a third as much memory as flags,
+ * and third-party SDKs double it, so beyond the size that always fits, free memory decides.
  */
 export function rulesetLimitOf({ ruleset, bytesMax, memory }: QuotaOptions, addedBytes = 0): number {
   if (!memory || memory.fittingBytes >= bytesMax) return bytesMax
@@ -60,8 +60,8 @@ export function withQuota(writes: DurableWrites, deps: QuotaOptions): LimitedWri
 }
 
 /**
- * Limits the size of the ruleset, because every node holds it in memory. Checks only new local writes: changes of peers
- * are always merged, because nodes would otherwise diverge. Always accepts switches and writes that reduce the size.
+ * Limits the ruleset's size, because every node keeps it in memory. Remote changes are exempt, or nodes would diverge.
+ * Toggling a flag or shrinking the ruleset is always allowed.
  */
 function quotaError(options: QuotaOptions, changes: readonly RegisterChange[]): FlagsError | undefined {
   const { ruleset, collection } = options

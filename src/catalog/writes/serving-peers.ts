@@ -2,7 +2,7 @@ import type { Now } from '../../base/clock.ts'
 import { peerWaitMs } from '../../base/limits.ts'
 import type { Address, Collection, ReplicaEvent } from '../../replica/ports.ts'
 
-/** Waits until the live peers serve changes. Each promise resolves with the peers that lack them after the limit. */
+/** Waits for live peers to serve a change. Each promise resolves with the peers that missed the deadline. */
 export class ServingPeers {
   readonly #collection: Pick<Collection, 'checkPeers' | 'lacking'>
   readonly #now: () => Now

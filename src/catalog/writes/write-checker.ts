@@ -39,7 +39,7 @@ export interface Accepted {
   readonly warnings: readonly Warning[]
 }
 
-/** The obstacles to a valid write. They do not fail a dry run or a preview. */
+/** What would block an otherwise valid write. Dry runs and previews report this instead of failing. */
 export interface Forecast {
   readonly warnings: readonly Warning[]
   readonly approvals: readonly RequiredApproval[]
@@ -75,7 +75,7 @@ export class WriteChecker {
     return { change: accepted, warnings: warningsIn(findings), options: this.#deps.policies.one(accepted, options) }
   }
 
-  /** Returns all that `one` and the quota would object to, as far as the key sees it. */
+  /** Returns everything that `checkWrite` and the quota would object to, limited to what the caller may see. */
   preview<D>(
     change: ResourceChange,
     registersOf: (after: D) => readonly RegisterChange[],
@@ -114,8 +114,8 @@ export class WriteChecker {
   }
 
   /**
-   * Returns the findings for which `all` would reject the changes, so that an import can name or skip their
-   * definitions. The stored definitions of the `replaced` namespaces count as deleted.
+   * Returns the findings that `checkBatch` would reject, so that an import can report or skip those definitions.
+   * Everything stored in the `replaced` namespaces counts as deleted.
    */
   *rejected(
     changes: readonly ResourceChange[],
@@ -125,7 +125,7 @@ export class WriteChecker {
     return (yield* this.#findingsOfAll(changes, options, outside(this.#deps.ruleset, replaced))).filter(rejectsBatch)
   }
 
-  /** Admits the result of `all`. Returns the options for the write. Throws the errors of environment policies. */
+  /** Applies the environment policies to the result of `checkBatch`, and returns the options for the write. */
   admit(changes: readonly ResourceChange[], options: WriteOptions): Steps<WriteOptions> {
     return this.#deps.policies.all(changes, options)
   }

@@ -90,7 +90,7 @@ export class WriteFence {
   afterStore(stamp: Stamp): void {
     if (this.#stores++ > 0 || this.#peerChanges.length === 0) return
     const written = this.#registerKeys.filter((key) => !isLogKey(key))
-    // A switch-off can have replaced a switch, and a retry must not undo that.
+    // A switch-off may have replaced a switch, and a retry must not undo that.
     const isReplaced = (key: string) => !isSwitch(key) && this.#deps.collection.get(key)?.stamp !== stamp
     if (written.length > 0 && written.every(isReplaced) && !this.extendTurn())
       throw refusal('This node was too slow, and another node changed the same data first.')

@@ -12,7 +12,7 @@ export interface AckRequest {
   /** The peers that must also have it on disk. With `none`, it waits for no peer at all. */
   readonly ack?: 'none' | 'one' | 'majority' | 'all' | undefined
   readonly timeoutMs?: number | undefined
-  /** Receives the confirmations of disks if they are too few after the timeout. */
+  /** Called with the disk confirmations so far, if there are too few at the timeout. */
   readonly onTimeout?: (replicated: Replication['replicated']) => void
   /** Receives the addresses of the peers that do not serve the write after the timeout. */
   readonly onLacking?: (peers: readonly string[]) => void
@@ -29,7 +29,7 @@ export type WriteApproval = Exclude<Approval, { readonly because: 'unprotected' 
 export interface WriteRequest {
   readonly kind: WriteKind
   readonly actor: Actor
-  /** The access of the actor. A write outside of it throws FORBIDDEN, and stores nothing. */
+  /** A write that exceeds these permissions throws FORBIDDEN and stores nothing. */
   readonly view: Permissions
   /** The environment that the caller has named, if any. */
   readonly environment?: string | undefined

@@ -1,7 +1,7 @@
 import type { Now } from '../../base/clock.ts'
 import type { Collection, ReplicaEvent } from '../../replica/ports.ts'
 
-/** The time in which this node reads and writes, while other nodes do not. */
+/** A period in which this node may read and write while other nodes wait. */
 export interface Turn {
   /** False if a live peer has not granted the turn in time, and so can be writing too. */
   readonly isUnanimous: boolean

@@ -31,7 +31,7 @@ export interface Bulk {
   /** Identifies the client in the counters. */
   readonly userAgent: string | undefined
   readonly trust?: EvaluationRequest['trust']
-  /** False for a selection, which can lack flags that others depend on. */
+  /** False for a selection, which may leave out prerequisites. */
   readonly isBulk: boolean
 }
 
@@ -45,7 +45,7 @@ interface BulkAsked extends Pick<Bulk, 'context'> {
 
 type Respond = () => ClientResponse | Later
 
-/** Responds when the flags of the scope are compiled. The first request for thousands of them needs pauses. */
+/** Responds once the scope's flags are compiled. With thousands of flags, the first request has to yield. */
 export function whenCompiled(
   ruleset: Ruleset,
   { namespace, environment }: Scope,
@@ -53,7 +53,7 @@ export function whenCompiled(
 ): ClientResponse | Later {
   const steps = ruleset.compileIn(namespace, environment)
   if (!steps) return respond()
-  // It starts here, because a worker never runs `Later`, and needs the flags for the next request.
+  // Start compiling here, because a worker never runs `Later` but will need the flags for its next request.
   const compiled = yieldEvery(steps)
   return () => compiled.then(respond)
 }
@@ -92,9 +92,7 @@ export function openBulk(
   return { bulk: { audience, context, nowMs, userAgent, trust, isBulk: selection === undefined }, etag }
 }
 
-/**
- * Returns the prefix that a proxy reports. A forged one affects only its sender, because no cache stores the response.
- */
+/** Returns the path prefix that a proxy reports. The response is never cached, so forging it only hurts the sender. */
 function prefixIn(headers: IncomingHttpHeaders): string {
   const prefix = headers['x-forwarded-prefix']
   return typeof prefix === 'string' && /^(?:\/[\w.~-]{1,64}){1,8}\/?$/.test(prefix) ? prefix.replace(/\/$/, '') : ''

@@ -6,7 +6,7 @@ import type { Caller } from '../access/authenticator.ts'
 import { lastHour } from '../access/stream-tokens.ts'
 import { timeSlices } from './time-slice.ts'
 
-/** What the responses with many flags depend on, apart from the user, the selection and the time. */
+/** Everything that a bulk response depends on, other than the user, the selection and the time. */
 export interface AudienceTraits {
   readonly scope: Scope
   readonly root: string
@@ -19,14 +19,14 @@ export interface AudienceTraits {
   readonly prefix: string
 }
 
-/** The requests with the same traits. They share this object until the next change. */
+/** Requests with the same traits share this object until the next change. */
 export interface Audience extends AudienceTraits {
-  /** The beginning of their entity tags. It is equal on all nodes, and stays when another environment changes. */
+  /** The ETag prefix. It is the same on all nodes, and unaffected by changes in other environments. */
   readonly digest: string
   readonly timeSlice: (nowMs: number) => string
 }
 
-/** Scopes that a key uses in turns. Requests for further ones take a few microseconds longer. */
+/** Scopes cached per key. Requests for any others take a few microseconds longer. */
 const audiencesMax = 16
 /** By caller, or by ruleset at a node without keys. The newest comes first. */
 const known = new WeakMap<object, readonly Audience[]>()
@@ -55,7 +55,7 @@ function createAudience(traits: AudienceTraits, ruleset: Ruleset): Audience {
   const { scope, caller, stale, token, prefix } = traits
   const { namespace, environment } = scope
   const view = [caller?.namespaces, caller?.environments, caller?.browser === true]
-  // The tag changes before the token expires, so that clients receive a new URL of their stream.
+  // The ETag changes before the token expires, so that clients pick up a fresh stream URL.
   const streamUntil = token && [lastHour(nodeTime.wallMs()), caller?.id]
   const state = [ruleset.version(namespace, environment), namespace, environment, stale, streamUntil, view, prefix]
   const digest = hash('sha256', JSON.stringify(state), 'base64url').slice(0, 10)

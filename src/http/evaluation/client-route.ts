@@ -27,12 +27,12 @@ import { WorkBudget } from './work-budget.ts'
 
 declare module 'fastify' {
   interface FastifyContextConfig {
-    /** Set for the routes of clients. Their handlers warn of unknown scopes and note polls without hooks. */
+    /** Marks client routes, whose handlers warn about unknown scopes and record polls without using hooks. */
     clientRoute?: ClientRoute
   }
 }
 
-/** A frequent route of clients. Fastify, the fast path and the workers serve it from this description. */
+/** A high-traffic client route. Fastify, the fast path and the workers all serve it from this one description. */
 export interface ClientRoute<ValidQuery = unknown, ValidBody = unknown> {
   readonly method: 'GET' | 'POST' | 'REPORT'
   /** The whole path, in the syntax of Fastify. */
@@ -53,7 +53,7 @@ export interface ClientRoute<ValidQuery = unknown, ValidBody = unknown> {
   handle(request: ClientRequest<ValidQuery, ValidBody>, deps: ClientDeps): ClientResponse | Later
 }
 
-/** A request with an accepted key, whose query and body have passed the schema of its route. */
+/** An authenticated request whose query and body have been validated. */
 export interface ClientRequest<ValidQuery = unknown, ValidBody = unknown> {
   readonly scope: Scope
   readonly headers: IncomingHttpHeaders
@@ -76,7 +76,7 @@ export interface ClientResponse {
   readonly onSent?: () => void
 }
 
-/** The rest of a handler that must wait, pause, or use the main thread. The fast path leaves it to Fastify. */
+/** The continuation of a handler that has to wait, yield or use the main thread. Only Fastify runs it. */
 export type Later = (work: WorkBudget, services: ClientServices) => Promise<ClientResponse | Later>
 
 /** What handlers can use in each thread. */
@@ -91,7 +91,7 @@ export interface ClientDeps extends Pick<RouteServices, 'peerHeaders' | 'streamT
 /** What they can use in the main thread. */
 export type ClientServices = Pick<RouteServices, keyof ClientDeps | 'freshness' | 'recent' | 'updates'>
 
-/** Adds those of the routes to Fastify that are below the prefix of `app`. */
+/** Registers the routes that fall under `app`'s prefix. */
 export function addClientRoutes(app: App, routes: readonly ClientRoute[], services: ClientServices): void {
   for (const route of routes.filter(({ url }) => url.startsWith(app.prefix))) {
     const { method, url, config, schema, onRequest = [] } = route

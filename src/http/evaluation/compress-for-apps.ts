@@ -4,9 +4,9 @@ import { largeResponseBytesMin } from '../../base/limits.ts'
 import { returnBuffer } from '../transport/body-buffers.ts'
 import type { ClientRequest, ClientResponse } from './client-route.ts'
 
-/** Characters from which compression saves more than a few packets. */
+/** Below this size, compression saves only a few packets. */
 const charactersMin = largeResponseBytesMin / 4
-/** Maximum characters, because compression does not pause: about 2 ms. */
+/** Compression blocks the event loop, and this much takes about 2 ms. */
 const charactersMax = 1024 * 1024
 
 /*
@@ -34,9 +34,8 @@ interface Encoded {
 }
 
 /**
- * Compresses evaluated flags for browsers and phones: requests with a browser key or an `Origin`. Services receive
- * them unchanged. Their HTTP libraries also accept compression, but on a local network it takes longer than it
- * saves.
+ * Compresses results for browsers and phones, recognized by a browser key or an `Origin`. Services accept compression
+ * too, but on a local network it costs more time than it saves.
  */
 export function compressForApps(
   request: Pick<ClientRequest, 'caller' | 'headers'>,
@@ -47,7 +46,8 @@ export function compressForApps(
   const encoding = negotiator.negotiate(String(request.headers['accept-encoding'] ?? ''))
   if (!encoding || encoding === 'identity') return response
   const { buffer, engine } = encoders[encoding as Encoding](json) as unknown as Encoded
-  // Only a full garbage collection frees an engine. With its 16 KB of output, these would take longer than compressing.
+  // Only a full GC frees an engine, so drop its 16 KB buffer now. Otherwise, collecting would cost more than
+  // compressing.
   engine._outBuffer = null
   if (typeof json !== 'string') returnBuffer(json)
   headers['content-encoding'] = encoding

@@ -10,7 +10,7 @@ import type { Query } from '../query.ts'
 import type { RecentChanges } from '../stream/recent-changes.ts'
 import type { App } from '../types.ts'
 
-/** Milliseconds to wait for a newer version from the peers. */
+/** How long to wait for peers to deliver a newer version. */
 const catchUpMs = 100
 /** Maximum flags in one `Flags-Min-Version`. */
 const minVersionsMax = 100
@@ -22,13 +22,13 @@ export interface FreshnessDeps {
   readonly requestSync: () => void
 }
 
-/** Functions that wait for versions which a client has seen on another node. */
+/** Waits for versions that a client has already seen on another node. */
 export interface Freshness {
   /** Resolves to true once `root` is or was in force here, or to false after the time limit. */
   awaitRoot(root: string): Promise<boolean>
   /**
-   * Resolves to true once this node has every version, or to false after the time limit. `versions` is keyed by flag or
-   * segment. What the key does not see never arrives.
+   * Resolves to true once this node has every version, or to false on timeout. `versions` is keyed by flag or segment.
+   * Anything that the key cannot see is treated as never arriving.
    */
   awaitVersions(namespace: string, versions: ReadonlyMap<string, string>, view: Permissions): Promise<boolean>
 }
@@ -62,7 +62,7 @@ export function createFreshness({ catalog, recent, requestSync }: FreshnessDeps)
   }
 }
 
-/** Browser keys receive only flags for pages. For them, all others are like flags that do not exist. */
+/** To a browser key, server-only flags must look as if they did not exist. */
 function isVisible(view: Permissions, flag: Flag | undefined): boolean {
   return view.userIds || (flag !== undefined && isForPages(flag))
 }

@@ -39,8 +39,8 @@ export type NativeRequest = z.infer<typeof evaluateBody>
 const usualNames: ReadonlySet<string> = new Set(['flagKey', 'context', 'default'])
 
 /**
- * Validates the body of `POST /evaluate`. Throws MALFORMED. Checks the common form by hand, which takes a tenth of the
- * time of the schema.
+ * Validates a `POST /evaluate` body, or throws MALFORMED. The common form is checked by hand, which is ten times faster
+ * than the schema.
  */
 export function nativeRequest(body: unknown): NativeRequest {
   return isUsual(body) ? body : parsed(evaluateBody, body ?? null)
@@ -189,7 +189,7 @@ export function reportMissingFlag(
 
 export function missingFlagProblem(key: string, headers: ClientResponse['headers']): ClientResponse {
   headers['content-type'] = problemMediaType
-  // The stack of an error would take longer than the rest of the request.
+  // Capturing an Error's stack trace would cost more than the rest of the request.
   const problem = problemOf({ code: 'FLAG_NOT_FOUND', message: missingFlagText(key), flagKey: key, faults: [] })
   return { status: 404, json: JSON.stringify(problem), headers }
 }

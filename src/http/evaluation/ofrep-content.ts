@@ -54,7 +54,7 @@ const success = preparedTexts((flag, evaluation) => successWith(flag, evaluation
 /** Adds `metadata.reason`. The `reason` of the response still explains the value. */
 const staleSuccess = preparedTexts((flag, evaluation) => successWith(flag, evaluation, { reason: staleReason }))
 
-/** Metadata of the flag takes precedence over ours, except over `more`. */
+/** The flag's own metadata overrides ours, except for `more`. */
 function successWith(
   { key, version, metadata, isForPages }: CompiledFlag,
   { value, variation: variant, reason, ruleId }: Evaluation,

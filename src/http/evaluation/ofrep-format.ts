@@ -27,8 +27,8 @@ export function ofrepFormat(bulk: Bulk): OfrepFormat {
 }
 
 /**
- * True for the OFREP provider for Kotlin (0.1.0), which rejects members other than `flags`, and fractions in the
- * metadata of a flag. It is indistinguishable from other programs with the same HTTP client.
+ * Detects the Kotlin OFREP provider (0.1.0), which rejects any member but `flags`, and fractions in flag metadata.
+ * Other programs that use the same HTTP client look identical.
  */
 export function isKotlin({ userAgent }: Bulk): boolean {
   return userAgent?.startsWith('ktor-client') ?? false

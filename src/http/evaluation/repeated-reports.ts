@@ -2,8 +2,8 @@ import { BoundedCache } from '../../base/cache/bounded-cache.ts'
 import { batchesRememberedMax } from '../../base/limits.ts'
 
 /**
- * Results to the most recent batches. A client without a result sends its batch again, and it must count only once.
- * Other nodes know that the batch was accepted, but not the result.
+ * Remembers the results of recent batches, because a client that got no response retries, and its batch must only count
+ * once. Other nodes know that the batch was accepted, but not the result.
  */
 export class RecentBatches<Result> {
   readonly #results = new BoundedCache<string, Promise<Result>>(batchesRememberedMax)

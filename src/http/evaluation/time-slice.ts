@@ -26,17 +26,17 @@ interface Motion {
   readonly changesAnytime: boolean
 }
 
-/** Milliseconds in which continuous changes, such as a linear ramp, count as constant. */
+/** Continuous changes, such as a linear ramp, are treated as constant for this long. */
 const sliceMs = 1_000
 
-/** Environments of all namespaces whose motion a node remembers, each in about 200 bytes. */
+/** How many environments' time dependence is cached, at about 200 bytes each. */
 const knownMax = 2_000
-/** By the version of an environment, so that a poll reads no flag after a change in another one. */
+/** Keyed by environment version, so that a change in one environment costs polls in another nothing. */
 const known = new WeakMap<Ruleset, BoundedCache<string, Motion>>()
 
 /**
- * Returns a function that identifies the period in which time alone changes no response of the current flags. Its text
- * is equal on all nodes whose clock is in that period, and '' if time never changes a response.
+ * Returns a function that names the current period in which time alone cannot change any result. All nodes use the same
+ * name for a period, and '' if no result depends on time.
  */
 export function timeSlices(ruleset: Ruleset, namespace: string, environment: string): (nowMs: number) => string {
   const motions = known.getOrInsertComputed(ruleset, () => new BoundedCache(knownMax))

@@ -30,14 +30,14 @@ export interface HintDeps {
   readonly silent: () => readonly string[]
   /** True if this machine has no address that peers could use. */
   readonly isOffline: () => boolean
-  /** Members that did not leave in order, if no other is alive. */
+  /** Members that vanished without leaving gracefully, if no peer is left. */
   readonly lost: () => readonly MemberView[]
   /** Number of peers that are alive or suspect. */
   readonly liveCount: () => number
   readonly logger: Pick<Logger, 'warn'>
 }
 
-/** Explains to operators why the node does not find its peers. */
+/** Tells operators why the node cannot find its peers. */
 export class Hints {
   readonly #deps: HintDeps
   readonly #timers: NodeJS.Timeout[] = []

@@ -1,9 +1,6 @@
 import type { Endpoint } from '../transport/address.ts'
 
-/**
- * Time for which a host counts as present after its last packet. Nodes announce themselves every 5 s, in large meshes
- * less often.
- */
+/** How long a host counts as present after its last packet. Nodes announce every 5 s, or less in large clusters. */
 const presentMs = 60_000
 /** Maximum named hosts. Only forged packets exceed it. */
 const hostsMax = 16

@@ -1,7 +1,7 @@
 import type { MemberEvent, MemberView, NodeId } from '../../replica/ports.ts'
 import type { MeshLogger } from '../transport/logger.ts'
 
-/** A node that restarts on another port appears twice until its peers notice the end of the old process. */
+/** A node that restarts on another port appears twice until its peers notice that the old process is gone. */
 const sureAfterMs = 15_000
 /** Identities that were already reported. */
 const reportedMax = 1_000

@@ -1,8 +1,8 @@
-/** Deaths within this time can have one cause, because a partition is noticed member by member. */
+/** A partition is detected one member at a time, so deaths this close together may share a cause. */
 const windowMs = 10_000
 /** A single death is not a partition. */
 const deathsMin = 2
-/** A larger share of the mesh than machines that fail independently. */
+/** More machines than would plausibly fail independently. */
 const shareMin = 1 / 3
 
 /**

@@ -2,7 +2,7 @@ import type { Address } from '../../replica/ports.ts'
 import type { Delivery } from '../transport/delivery.ts'
 import type { MeshLogger } from '../transport/logger.ts'
 
-/** Requests must fail for this long, because peers also restart. Less than the timeout of a request. */
+/** Long enough to ride out a peer's restart, but shorter than the request timeout. */
 const sureAfterMs = 4_000
 
 /** A peer that does not accept requests, with the cause of the last failure. */

@@ -2,7 +2,7 @@ import type { Address } from '../../replica/ports.ts'
 import type { Endpoint } from '../transport/address.ts'
 import type { MeshLogger } from '../transport/logger.ts'
 
-/** Time for a node to prove its address. It takes one round trip, repeated after packet loss. */
+/** How long a node gets to prove its address: one round trip, plus retries after packet loss. */
 const sureAfterMs = 5_000
 /** Time for which a node counts as present after its last announcement. */
 const presentMs = 30_000

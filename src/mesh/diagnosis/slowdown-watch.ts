@@ -3,7 +3,7 @@ import type { MeshLogger } from '../transport/logger.ts'
 /** A smaller slowdown follows a single pause or a lost probe, and ends within seconds. */
 const reportedMin = 4
 
-/** Logs and counts the periods in which membership runs much slower, so that the node notices crashes later. */
+/** Logs and counts major slowdowns, during which the node takes longer to detect crashes. */
 export class SlowdownWatch {
   readonly #logger: MeshLogger
   #isSlow = false

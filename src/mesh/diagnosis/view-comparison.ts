@@ -26,7 +26,7 @@ export class ViewComparison {
     this.#gapMs = firstMs
   }
 
-  /** Plans a comparison for the end of a series of changes, during which views differ anyway. Returns its time. */
+  /** Views always differ during a burst of changes, so schedule the comparison for after it. Returns its time. */
   onChange(nowMs: number): number {
     this.hasten()
     this.#dueMs = Math.min(nowMs + quietMs * (0.75 + unit(this.#random) / 2), this.#comparedMs + lastMs)

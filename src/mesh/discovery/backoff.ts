@@ -9,7 +9,7 @@ export interface BackoffOptions {
   readonly random: Random
 }
 
-/** Schedules retries of addresses. Delays double and vary by a quarter, so that nodes do not retry at the same time. */
+/** Exponential backoff per address, with 25% jitter so that nodes do not retry in lockstep. */
 export class Backoff {
   readonly #options: BackoffOptions
   readonly #tries = new Map<Address, { dueMs: number; delayMs: number }>()

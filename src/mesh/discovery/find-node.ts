@@ -18,8 +18,8 @@ export interface FindOptions {
 const bodyBytesMax = 1_400
 
 /**
- * Returns the URL of the first node that announces itself on the network, or null after `deadlineMs`. Nodes announce
- * themselves every 5 s, and in a large mesh twice a second together. Sends nothing. For tools that search for a mesh.
+ * Lets tools find a cluster by listening passively. Returns the URL of the first node that announces itself, or null
+ * after `deadlineMs`. Each node announces every 5 s, or a large cluster twice a second in total.
  */
 export async function findNode({ host, group, ...mesh }: FindOptions, deadlineMs: number): Promise<string | null> {
   const seal = new Seal({ ...mesh, address: '', bodyBytesMax, drops: new Drops() })

@@ -6,8 +6,8 @@ import { isAddress, isId, isName, isUrl, parseFields } from '../transport/fields
 export type KnownPeer = Pick<MemberView, 'id' | 'name' | 'address' | 'url'>
 
 /**
- * Encodes the members that have not left in order, live ones before dead ones if there are too many. Equal members
- * result in equal texts. Members with the id of this node are its earlier addresses.
+ * Encodes the members that have not left gracefully, preferring live ones if there are too many. The output is
+ * deterministic. Members with this node's ID are its earlier addresses.
  */
 export function encodePeers(members: readonly MemberView[], { id: self }: Pick<MemberView, 'id'>): string {
   const peers = members.filter(({ id, state }) => state !== 'left' && id !== self)

@@ -9,7 +9,7 @@ export interface MeshIdentity {
   readonly meshKey: string
 }
 
-/** With several keys, the result changes only once while a key is replaced. */
+/** With several keys, the result changes only once during a key rotation. */
 export function meshIdentity(cluster: string, keyring: Keyring): MeshIdentity {
   const keys = keyring.filter((key) => key !== null)
   const hashes = keys.map((key) => createHash('sha256').update('flags mesh').update(key.export()).digest('hex'))

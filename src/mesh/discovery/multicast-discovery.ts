@@ -23,8 +23,8 @@ const firstGapsMs = [100, 200, 400, 800, 1_600]
 /** Pause between later announcements, so that a restored network is noticed within seconds. */
 const steadyGapMs = 5_000
 /**
- * A node skips an announcement if it has received this many since its last turn (Trickle, RFC 6206). Every node
- * processes each of them, so their number must not grow with the mesh.
+ * A node skips its announcement if it has heard this many since its last one (Trickle, RFC 6206). Every node processes
+ * every announcement, so their number must not grow with the cluster.
  */
 const redundantFrom = 6
 /** Announcements stay on the local network. */
@@ -47,7 +47,7 @@ export class MulticastDiscovery {
   readonly #failed = new Set<string>()
   #timer: NodeJS.Timeout | undefined
   #sent = 0
-  /** Announcements of other nodes since the last turn of this one. */
+  /** Announcements heard from other nodes since ours was last due. */
   #received = 0
   /** Number of members before the first announcement. */
   #membersBefore = 0
@@ -66,19 +66,19 @@ export class MulticastDiscovery {
     return discovery
   }
 
-  /** Repeats the frequent announcements of the start, unless they are still running. */
+  /** Restarts the initial burst of announcements, unless it is still running. */
   announce(): void {
     if (this.#sent > firstGapsMs.length) this.restart()
   }
 
-  /** Begins the frequent announcements again, because the node is in another network. */
+  /** Restarts the initial burst, because the node has moved to another network. */
   restart(): void {
     this.#sent = 0
     this.#membersBefore = this.#options.memberCount()
     this.#sendNext()
   }
 
-  /** Counts an announcement of this mesh. Only those of members make the steady ones of this node redundant. */
+  /** Counts an announcement from this cluster. Only members' announcements can make ours redundant. */
   onAnnouncement(isFromMember: boolean): void {
     if (isFromMember || this.#sent <= firstGapsMs.length) this.#received++
   }

@@ -40,11 +40,11 @@ interface Probe {
   by?: Address
 }
 
-/** Interval of name lookups, because names can move to other machines. */
+/** Seed names are resolved again this often, because they can move to other machines. */
 const refreshEveryMs = 60_000
 /**
- * The same while no live member has one of the addresses. Containers start together, and name servers return the
- * addresses from before a restart until their caches expire.
+ * The shorter interval while no seed is a live member. Containers start together, and DNS keeps returning their old
+ * addresses until its cache expires.
  */
 const searchEveryMs = 2_000
 const tickMs = 250

@@ -1,8 +1,8 @@
 import type { Address, Distance, Regions } from '../../replica/ports.ts'
 
 /**
- * The longest round trip within a region. Data centers of one city are up to 2 ms apart, a wireless network adds up to
- * 10 ms, and the regions of cloud providers on different coasts or continents are more than 50 ms apart.
+ * The longest round trip within a region. Data centers in one city are up to 2 ms apart and Wi-Fi adds up to 10 ms,
+ * while cloud regions on different coasts or continents are over 50 ms apart.
  */
 export const nearMsMax = 20
 /** Consecutive longer round trips after which a peer counts as distant. A single one can come from a busy process. */
@@ -74,7 +74,7 @@ export class RegionFinder {
     if (far === undefined || far.longTrips < longTripsMin) return
     if (far.region !== region) {
       const others = [...this.#far.values()]
-      // The name of a region changes with its members, so the other names can be outdated.
+      // A region's name depends on its members, so the other names may be outdated now.
       if (!others.some((other) => other.region === region)) for (const other of others) other.questions = questionsMax
       far.region = region
       this.#regions = undefined

@@ -12,7 +12,7 @@ export class RoundTrips {
   readonly #samples = new Map<Address, number[]>()
 
   onProbe(to: Address, seq: number, nowMs: number): void {
-    // A repeated proof has the same number. Its answer can belong to the first one.
+    // A retried proof reuses its number, so the answer may belong to the first attempt.
     const probe = `${to} ${seq}`
     if (!this.#sentMs.has(probe)) this.#sentMs.set(probe, nowMs)
   }

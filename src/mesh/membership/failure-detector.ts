@@ -33,7 +33,7 @@ export class FailureDetector {
   onSilent({ host, incarnation }: SwimUpdate): void {
     const { swim, suspicions } = this.#deps
     const member = swim.membership.get(host)
-    // The member has refuted a suspicion since the probe.
+    // The member has refuted a suspicion since we probed it.
     if (member?.incarnation !== incarnation) return
     const wasSuspect = member.state === suspect
     if (this.#watch(member) && wasSuspect)

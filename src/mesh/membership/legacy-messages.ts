@@ -7,8 +7,8 @@ import { withoutNames } from './swim-messages.ts'
 const peersMax = 10_000
 
 /**
- * Selects the form of a message that its receiver accepts. Nodes of version 0.1.0 drop hellos and updates with a name,
- * and nodes of the following version those without one. Each peer gets the form that it sends.
+ * Sends each peer the message form that it uses itself. Version 0.1.0 drops hellos and updates that have a name, and
+ * the next version drops those that do not.
  */
 export class LegacyMessages {
   readonly #readsNames = new BoundedCache<Address, boolean>(peersMax)

@@ -1,12 +1,12 @@
 /** Maximum slowdown. The value of Lifeguard. */
 const slowdownMax = 8
-/** Delay from which a timer shows that the process lacks processor time. */
+/** A timer this late means that the process is short of CPU time. */
 const lateTimerMs = 150
-/** Time after a late timer in which a process has usually read all waiting datagrams. */
+/** After a late timer, it usually takes this long to drain the datagram backlog. */
 const catchUpMs = 2_000
 /** Minimum time between two increases, because one pause causes several signs of trouble. */
 const increaseEveryMs = 500
-/** Time without trouble that reduces the slowdown by one. */
+/** Each trouble-free period of this length reduces the slowdown by one. */
 const recoveryMs = 1_500
 
 /**
@@ -36,7 +36,7 @@ export class LocalHealth {
     return this.#slowdown
   }
 
-  /** True while the node reads datagrams that can have waited in its socket for a long time. */
+  /** True while the node is reading datagrams that may have been queued for a long time. */
   get isBehind(): boolean {
     const realMs = performance.now()
     return realMs - this.#dueMs > lateTimerMs || realMs - this.#lateAtMs < catchUpMs

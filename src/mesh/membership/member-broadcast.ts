@@ -9,7 +9,7 @@ import type { Suspicions } from './suspicions.ts'
 import { compoundHeaderBytes, encodeSwimMessage, swimTypes } from './swim-messages.ts'
 import type { TrafficBudget } from './traffic-budget.ts'
 
-/** Time to collect news, so that members that start or stop together need one datagram. */
+/** News is batched for this long, so that members that start or stop together share a datagram. */
 const collectMs = 20
 /** Pause after the budget is used up. */
 const pauseMs = 200

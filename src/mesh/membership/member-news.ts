@@ -10,8 +10,8 @@ interface Queued {
 }
 
 /**
- * The latest change of each member, until it has been sent often enough. Replaces the queue of swim, which encodes all
- * its changes for each datagram.
+ * Keeps each member's latest change until it has been sent often enough. Replaces swim's own queue, which re-encodes
+ * every change for every datagram.
  */
 export class MemberNews {
   readonly #memberCount: () => number

@@ -5,8 +5,8 @@ import type { Address, MemberEvent, MemberView, NodeId } from '../../replica/por
 import type { KnownPeer } from '../discovery/known-peers.ts'
 
 /**
- * Time for which a dead or departed member is listed. The node continues to contact its address, so that long
- * partitions heal. A node without live peers lists dead members until an administrator removes them.
+ * How long a dead or departed member stays listed. We keep contacting it so that long partitions heal. A node with no
+ * live peers keeps dead members until an administrator removes them.
  */
 const goneListedMs = 12 * 3_600_000
 
@@ -68,8 +68,8 @@ export class MemberTable {
   }
 
   /**
-   * Lists a peer of an earlier run as dead until it answers. With `contacts` false, the node waits for a message from
-   * it. The incarnation 0 shows that this run has not heard of it, and every message of the peer outranks it.
+   * Lists a peer from a previous run as dead until it answers. If `contacts` is false, we wait for it to contact us.
+   * Incarnation 0 means that we have not heard from it yet, so anything it sends takes precedence.
    */
   restore(peer: KnownPeer, contacts: boolean, nowMs: number): void {
     if (this.#known.has(peer.address)) return

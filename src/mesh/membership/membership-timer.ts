@@ -3,7 +3,7 @@ import type { LocalHealth } from './local-health.ts'
 /** The longest pause, which limits the time until a node notices that it is slow or was paused. */
 const pauseMsMax = 1_000
 
-/** The only recurring timer of membership. An idle node wakes up when something is due, not at a fixed rate. */
+/** Membership's only recurring timer. An idle node wakes when something is due rather than at a fixed rate. */
 export class MembershipTimer {
   readonly #health: LocalHealth
   readonly #tick: (lateMs: number) => number

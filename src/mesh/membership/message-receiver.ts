@@ -210,7 +210,7 @@ export class MessageReceiver {
     }
     news.onRepeated(update)
     const held = membership.get(host)
-    // Most updates, because each arrives with many probes. swim would ignore it too.
+    // The common case, since each update rides on many probes. swim would ignore it too.
     if (state === alive && held !== undefined && incarnation <= held.incarnation) return
     if (state !== faulty && this.#isStranger(host)) {
       this.#consider(host, { update, wantsSync: false })
@@ -221,7 +221,7 @@ export class MessageReceiver {
     if (detector.believes(update)) net.emit('update', update)
   }
 
-  /** Refutes what a peer reports of this node. All members learn of a new incarnation once. */
+  /** Refutes what a peer says about this node, announcing each new incarnation only once. */
   #learnOfSelf(update: SwimUpdate, from: Address): void {
     const { broadcast, budget, health, known, onDeclaredDead, sender, swim } = this.#deps
     const { local } = swim.membership

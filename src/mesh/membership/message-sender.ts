@@ -14,7 +14,7 @@ export interface MessageSenderDeps {
   readonly onPing: (to: Address, seq: number) => void
 }
 
-/** Sends the messages of membership, each in the form that its receiver accepts. The callers keep the budget. */
+/** Sends membership messages in the form that each receiver accepts. Callers enforce the traffic budget. */
 export class MessageSender {
   readonly #deps: MessageSenderDeps
 

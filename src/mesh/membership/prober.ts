@@ -7,7 +7,7 @@ import { sizeFactor } from './suspicions.ts'
 
 /** Time between two probes in a mesh of up to ten nodes. It grows with the suspicion, which lasts ten intervals. */
 const intervalMs = 500
-/** Time for a direct answer in addition to the round trip: a short pause of a busy process. */
+/** How long to wait for a direct answer on top of the round trip, allowing for a brief pause in a busy process. */
 const directMs = 150
 /** The same for an indirect answer through three other members. */
 const indirectMs = 350
@@ -28,7 +28,7 @@ export interface ProberDeps {
   readonly onSilent: (member: SwimMember) => void
 }
 
-/** Starts the probes of swim, with intervals and timeouts that follow the distances and the health of this node. */
+/** Drives swim's probes, adapting intervals and timeouts to distance and local health. */
 export class Prober {
   readonly #deps: ProberDeps
   readonly #factor: number
@@ -60,7 +60,7 @@ export class Prober {
     swim.failureDetector.pingMember(member)
   }
 
-  /** Sets the timeouts of swim for a probe of this member, also on behalf of another one. */
+  /** Sets swim's timeouts for a direct or relayed probe of this member. */
   setTimeouts(member: Address): void {
     const { swim, health, roundTrips } = this.#deps
     const factor = Math.max(this.#factor, health.slowdown)

@@ -17,7 +17,7 @@ interface Suspicion {
   readonly incarnation: number
   /** The time of the last notification, or of the beginning. */
   notifiedMs: number
-  /** The time from which this node waits for the suspect itself. Null if it only knows of the suspicion. */
+  /** When this node started its own timeout for the suspect, or null if it has only heard of the suspicion. */
   watchedSinceMs: number | null
   /** Hashes of the addresses of members whose probe failed after the suspicion had begun. */
   readonly confirmers: Set<number>
@@ -111,7 +111,7 @@ export class Suspicions {
     return [...this.#bySuspect].filter(([, suspicion]) => isOver(suspicion)).map(([suspect]) => suspect)
   }
 
-  /** Notifies suspects in turns until `notify` returns false, so that they can refute. The watched ones come first. */
+  /** Notifies suspects round-robin, watched ones first, so that they can refute. Stops when `notify` returns false. */
   notify(notify: (suspect: Address) => boolean): void {
     const nowMs = this.#deps.nowMs()
     const inTurn = [...this.#bySuspect].sort(([, a], [, b]) => a.notifiedMs - b.notifiedMs)

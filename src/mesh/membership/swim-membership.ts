@@ -30,7 +30,7 @@ export interface SwimMembershipOptions {
   readonly id: NodeId
   /** The first advertised address of this node. See `move`. */
   readonly address: Address
-  /** The second of the wall clock, so that a restarted node outranks its earlier state. */
+  /** The wall clock in seconds, so that a restarted node outranks its earlier state. */
   readonly incarnation: number
   /** True: fewer probes with longer timeouts. Default: false. */
   readonly slowNetwork?: boolean
@@ -51,7 +51,7 @@ const states: readonly MemberState[] = ['alive', 'suspect', 'dead']
 
 /** Interval to notify suspects, to measure distances, and to contact dead members from a node without live ones. */
 const busyTickMs = 250
-/** A tick with this delay means that the process was paused. Its machine can be in another network now. */
+/** A tick this late means that the process was suspended, and the machine may be on another network now. */
 const stallMs = 1_000
 /** With more live members, a node relies on them instead of early announcements, which every node must process. */
 const announcingMembersMax = 16
@@ -202,7 +202,7 @@ export class SwimMembership implements Membership {
     return this.#known.liveCount
   }
 
-  /** True if all peers have disappeared and at least one did not leave in order. This node may be isolated. */
+  /** True if all peers are gone and at least one did not leave gracefully, so this node may be isolated. */
   isolated(): boolean {
     return this.liveCount === 0 && this.#known.hasDead()
   }

@@ -2,7 +2,7 @@ import type { SwimState, SwimUpdate } from 'swim'
 import type { Address } from '../../replica/ports.ts'
 import { isAddress, isCount, isId, isIncarnation, isName, isUrl, parseFields } from '../transport/fields.ts'
 
-/** Message types of swim 0.6.0, and ours from 20. The first two releases drop a datagram that contains one of ours. */
+/** Message types from swim 0.6.0, and our own from 20 up. Our first two releases drop datagrams that contain ours. */
 export const swimTypes = {
   compound: 0,
   ping: 10,

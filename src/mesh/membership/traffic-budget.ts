@@ -18,7 +18,7 @@ export const trafficShares = {
 
 export type Purpose = keyof typeof trafficShares
 
-/** Limits the traffic of membership, regardless of the size of the mesh and the number of its changes. */
+/** Caps membership traffic, however large or unstable the cluster is. */
 export class TrafficBudget {
   readonly #nowMs: () => number
   readonly #budgets = new Map<Purpose, TokenBucket>()

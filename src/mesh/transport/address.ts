@@ -51,7 +51,7 @@ export interface Hosts {
   readonly advertise: string | null
 }
 
-/** Interval of the checks for another address, which read the interfaces and the routing table. */
+/** How often to check the interfaces and the routing table for a new address. */
 const checkMs = 2_000
 
 /** Returns the host that peers use. Without a network, only programs on this machine can reach the result. */

@@ -41,8 +41,8 @@ interface Queue {
 }
 
 /**
- * By default, idle connections send a TCP probe per second, about a quarter of the traffic of an idle mesh. Urgent
- * frames have a connection of their own.
+ * The default of one TCP keepalive per second would be a quarter of an idle cluster's traffic. Urgent frames get their
+ * own connection.
  */
 const keepAlive = { keepAlive: true, keepAliveMsecs: 60_000, maxSockets: 2, timeout: 60_000 }
 
@@ -163,7 +163,7 @@ export class BulkTransport {
     return this.#options.seal.seal('deflated', deflateRawSync(frame))
   }
 
-  /** Compresses the next frames if the link was slow. Peers of earlier releases do not announce that they read them. */
+  /** Turns on compression if the link was slow, unless the peer is too old to support it. */
   #measure(to: Address, bytes: number, tookMs: number, readsDeflated: boolean): void {
     if (!readsDeflated) this.#slow.delete(to)
     else if (bytes < measuredBytesMin) return
@@ -186,7 +186,7 @@ export class BulkTransport {
     const options = {
       method: 'POST',
       headers: { 'content-type': 'application/octet-stream', 'content-length': body.length },
-      // Limits pauses, because the time for a whole frame depends on the link.
+      // An idle timeout rather than a deadline, because a whole frame can take a long time on a slow link.
       timeout: timeoutMs,
     }
     return new Promise((resolve) => {

@@ -1,10 +1,7 @@
 import type { Address } from '../../replica/ports.ts'
 import { parseAddress } from './address.ts'
 
-/**
- * Above the seconds of every wall clock for 8 million years. Without a limit, no one could outrank a forged
- * incarnation.
- */
+/** Eight million years of wall clock seconds. Without a cap, nobody could outrank a forged incarnation. */
 const incarnationMax = 2 ** 48
 const urlCharactersMax = 300
 const idPattern = /^[0-9a-f]{16}$/

@@ -1,8 +1,8 @@
 import { createSecretKey, type KeyObject } from 'node:crypto'
 
 /**
- * The keys of a mesh. The first encrypts, all decrypt, so that a key can be replaced node by node. Null stands for
- * messages without encryption, and so does an empty keyring.
+ * The first key encrypts and all keys decrypt, so that you can rotate them one node at a time. Null, or an empty
+ * keyring, means no encryption.
  */
 export type Keyring = readonly (KeyObject | null)[]
 

@@ -122,7 +122,7 @@ export class Seal {
     return Buffer.concat([header, cipher.update(content), cipher.final(), cipher.getAuthTag()])
   }
 
-  /** The time, a random id of the process and a counter make messages with equal content differ. */
+  /** Mixes in the time, a random process ID and a counter, so that identical messages get different nonces. */
   #nonceOf(header: Buffer, content: Buffer): Buffer {
     const salt = Buffer.alloc(20)
     salt.writeDoubleBE(Date.now(), 0)

@@ -20,7 +20,7 @@ export interface UdpSocketOptions {
   readonly host: string
   /** 0 lets the system choose. */
   readonly port: number
-  /** True: a port in use is an error. False: the next free one of a hundred is used. */
+  /** If false, a busy port falls back to one of the next hundred. */
   readonly portFixed: boolean
   /** The discovery port, which an automatically selected mesh port must avoid. */
   readonly multicast?: { readonly port: number } | null
@@ -72,7 +72,7 @@ async function bind(host: string, port: number): Promise<Socket> {
   try {
     socket.setRecvBufferSize(receiveBufferBytes)
   } catch {
-    // The system has a lower limit. More datagrams can be lost, and gossip repeats them.
+    // The system limit is lower. More datagrams may be dropped, but gossip resends them.
   }
   return socket
 }
@@ -128,7 +128,7 @@ type LookupResult = Parameters<Parameters<Lookup>[2]>
 function cachedLookup(): Lookup {
   const responses = new BoundedCache<string, { readonly answer: LookupResult; readonly untilMs: number }>(lookupsMax)
   return (host, options, callback) => {
-    // Node.js passes the family of the socket as a number, unlike its documentation.
+    // Contrary to its documentation, Node.js passes the socket family as a number.
     const family = options as unknown as 4 | 6
     if (isLiteral(host)) {
       callback(null, family === 6 && isIPv4(host) ? `::ffff:${host}` : host, family)

@@ -21,9 +21,9 @@ export function askBalancer(url: string, node: Identity): Promise<Claim | undefi
   const options: RequestOptions = {
     headers: { [peerHeader]: describePeer(node) },
     signal: AbortSignal.timeout(timeoutMs),
-    // Each request has a new connection, which a balancer for TCP can pass to another node.
+    // Use a new connection each time, so that a TCP load balancer can pick another node.
     agent: false,
-    // As between peers, nodes need no certificate authority. Neither the request nor the response has a secret.
+    // Nothing secret is exchanged, and nodes should not need a CA to talk to each other.
     rejectUnauthorized: false,
   }
   return new Promise((resolve) => {

@@ -11,12 +11,12 @@ import type { Startup } from './startup.ts'
 
 /** Interval of `tick`. */
 export const readinessTickMs = 500
-/** Requests per tick. The balancer can pass each to this node, so more must fail before the node serves again. */
+/** Probes per tick. Any of them can land on this node itself, so more have to fail before it resumes serving. */
 const requestsWhileServing = 2
 const requestsWhileYielding = 10
 /** Time between failing the health check and refusing requests, so that a balancer with checks never sees a refusal. */
 const noticeMs = 1_500
-/** Time after which a node that has its peers back serves, although they do not synchronize. */
+/** A reconnected node resumes serving after this long, even if it could not sync. */
 const catchUpMs = 10_000
 /** By then, the membership protocol would suspect a peer that no node reaches. */
 const brokenLinkMs = 1.5 * peerWaitMs
@@ -169,7 +169,7 @@ export class Readiness {
     const { fault, isMinority, dataRank } = this.standing()
     if (!fault && !isMinority && dataRank === dataRanks.established) return undefined
     const claims = await Promise.all(Array.from({ length }, askBalancer))
-    // This node can have recovered meanwhile, and another one may already rely on it.
+    // This node may have recovered in the meantime, and another may already be relying on it.
     const own = this.standing()
     for (const claim of claims) {
       const reason = claim && findReasonToYield(own, claim)

@@ -11,7 +11,7 @@ export type Fault =
   | 'brokenLink'
 
 interface FaultRules {
-  /** Connected nodes yield to one with a lower severity. It is sent to other releases, so keep the numbers. */
+  /** Connected nodes yield to one with a lower severity. The numbers are part of the wire format. */
   readonly severity: number
   /** False if the node has the current flags, and only writes should go elsewhere. */
   readonly isStale: boolean

@@ -3,13 +3,13 @@ import type { Progress } from '../../base/errors.ts'
 import { RunningClock } from '../../base/running-clock.ts'
 import type { ReplicaEvent } from '../../replica/ports.ts'
 
-/** Time that a node without peers waits for discovery: three announcements. */
+/** How long a node with no peers waits for discovery: three announcements. */
 const discoveryGraceMs = 1_000
-/** Time after which a node with data ignores that its peers do not synchronize. */
+/** How long a node with data waits for a sync before it serves anyway. */
 const syncTimeoutMs = 10_000
-/** Time that a node without data waits for silent seeds. It is then ready, but `isUnconfirmed`. */
+/** How long an empty node waits for silent seeds. After that, it is ready but `isUnconfirmed`. */
 export const seedTimeoutMs = 60_000
-/** Time for which all peers of an empty node must be empty, because the one with flags may answer last. */
+/** How long all peers must look empty, because the one that has flags may answer last. */
 const agreementMs = 100
 /** Delay before the log has the reason for waiting. */
 const explainAfterMs = 10_000
@@ -22,13 +22,13 @@ export interface StartupDeps {
   /** Last roots of live peers, '' if unknown. */
   readonly peerRoots: () => readonly string[]
   readonly root: () => string
-  /** True if the node searches for peers neither by multicast nor by seeds. */
+  /** True if multicast is off and there are no seeds. */
   readonly seeksNobody: boolean
   /** True while the node cannot search for peers, because the machine has no network. */
   readonly awaitsNetwork: () => boolean
   /** True while a seed has not answered. */
   readonly awaitsSeeds: () => boolean
-  /** True while one of the addresses of the seeds does not answer. */
+  /** True while any seed address is unresponsive. */
   readonly hasSilentSeed: () => boolean
   /** True if the operator starts a new mesh with this node. */
   readonly newMesh: boolean
@@ -112,7 +112,7 @@ export class Startup {
     return `waiting for discovery: ${causes.join('; ') || 'peers may have newer flags than the stored ones'}`
   }
 
-  /** Explains why the node has no flags if no request of its own fails: the peers cannot reach it. */
+  /** If our own requests succeed but no flags arrive, the peers probably cannot reach us. */
   hints(): readonly string[] {
     const { hints, peerRoots, knowsNothing, url } = this.#deps
     const isLate =

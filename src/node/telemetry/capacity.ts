@@ -3,7 +3,7 @@ import type { LogSize } from '../../catalog/audit-log/change-log.ts'
 import type { Catalog } from '../../catalog/ports.ts'
 import { memoryFor, rulesetBytesIn } from '../../http/transport/memory.ts'
 
-/** Share of a limit above which the node warns. From nine tenths of the ruleset on, it rejects new flags. */
+/** Warn before the ruleset reaches 90%, where the node starts rejecting new flags. */
 const warnedShare = 0.8
 
 /** Returns the used share of the limit that the audit log reaches first. */
@@ -31,7 +31,7 @@ export function memoryHints(rulesetBytes: number, memoryBytes: number): readonly
   ]
 }
 
-/** Logs a warning before the ruleset or the audit log is full, once until it is smaller again. */
+/** Warns once when the ruleset or the audit log is nearly full, and not again until it has shrunk. */
 export function watchCapacity(
   catalog: Pick<Catalog, 'log' | 'ruleset' | 'rulesetBytesMax' | 'onChange'>,
   logger: Pick<Logger, 'warn'>,

@@ -6,7 +6,7 @@ import { murmur32 } from '../../base/hashing/hash.ts'
 import type { EventSink } from '../../http/ports.ts'
 import { logDiagnostics, resourceOf, shutDown } from './otel-environment.ts'
 
-/** Maximum events of a thread that wait for the collector. The node drops and counts further ones. */
+/** Events buffered per thread. Any more are dropped and counted. */
 const queueMax = 10_000
 const batchMax = 1_000
 /** Default of OTEL_EXPORTER_OTLP_TIMEOUT for a batch and its retries. Collectors can request pauses of up to 30 s. */

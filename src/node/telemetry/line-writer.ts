@@ -1,13 +1,10 @@
 import { write } from 'node:fs'
 
-/** Pending bytes of the log. Further lines are lost. Covers several minutes at `info`. */
+/** Buffers several minutes of logs at `info`. Any more lines are dropped. */
 const waitingBytesMax = 4 * 1024 * 1024
 /** Milliseconds until the next attempt after the reader was busy. */
 const retryMs = 100
-/**
- * Milliseconds to collect lines between writes, because each write wakes another thread, which costs more than the rest
- * of the log.
- */
+/** Lines are batched because each write wakes another thread, which costs more than all the other logging work. */
 const gatherMs = 10
 
 /** The part of `write` in `node:fs` that is used here. */
@@ -18,8 +15,8 @@ type Write = (
 ) => void
 
 /**
- * Writes lines to a file descriptor in order, without blocking, and drops what cannot be written. The destination of
- * pino (sonic-boom 4) retries endlessly and blocks the process if the reader of a pipe has ended.
+ * Writes lines to a file descriptor in order, without blocking, and drops what it cannot write. Pino's own destination
+ * (sonic-boom 4) retries forever and hangs the process if a pipe's reader exits.
  */
 export class LineWriter {
   readonly #descriptor: number
@@ -48,7 +45,7 @@ export class LineWriter {
     this.#waiting.push(line)
     this.#waitingBytes += line.length
     if (this.#writing) return
-    // Waits for the end of the turn, so that lines of one turn are written together.
+    // Defer the write, so that lines from the same event loop iteration go out together.
     this.#writing = true
     setImmediate(() => this.#writeNext())
   }

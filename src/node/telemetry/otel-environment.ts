@@ -2,10 +2,10 @@ import { setTimeout as delay } from 'node:timers/promises'
 import type { Resource } from '@opentelemetry/resources'
 import type { Logger } from 'pino'
 
-/** The node does not wait longer for the collector when it stops. */
+/** The longest that the collector can delay a shutdown. */
 const stopWithinMs = 5_000
 
-/** Sends what remains to the collector. Logs a failure, because the node stops without the collector too. */
+/** Flushes to the collector. A failure is only logged, because it must not prevent shutdown. */
 export async function shutDown(provider: { shutdown(): Promise<void> }, logger: Logger): Promise<void> {
   const sent = provider.shutdown().catch((error) => {
     logger.warn({ reason: String(error) }, 'the collector did not receive the last records')
@@ -39,7 +39,7 @@ export async function resourceOf(env: NodeJS.ProcessEnv, logger: Logger): Promis
   })
 }
 
-/** Reads `name=value` with percent-encoding. The detector of OpenTelemetry drops all pairs if one is invalid. */
+/** Parses a percent-encoded `name=value`. OpenTelemetry's own detector drops every pair if one is invalid. */
 function readPair(pair: string, logger: Logger): [string, string][] {
   const split = pair.indexOf('=')
   const name = pair.slice(0, split).trim()

@@ -2,11 +2,11 @@ import type { Now } from '../../base/clock.ts'
 import { wallMsOf } from '../../base/register.ts'
 import type { Collection, ReplicaEvent } from '../../replica/ports.ts'
 
-/** Measures how long changes need to reach this node. */
+/** Measures replication lag to this node. */
 export interface PropagationMeter {
   /** Receives every event of the replica. */
   onEvent(event: ReplicaEvent): void
-  /** The listener receives the milliseconds of each change of a peer that became visible here. */
+  /** Reports the lag in milliseconds for each remote change that becomes visible here. */
   onPropagated(listener: (tookMs: number) => void): void
 }
 

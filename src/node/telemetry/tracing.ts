@@ -64,7 +64,7 @@ export async function startTracing(env: NodeJS.ProcessEnv, logger: Logger): Prom
   }
 }
 
-/** Creates the same span `request` as the plugin of Fastify. A request outside of the sample gets no attributes. */
+/** Creates the same `request` span as the Fastify plugin. Unsampled requests get no attributes. */
 function fastTracing(api: typeof import('@opentelemetry/api'), tracer: Tracer): TraceFastRequest {
   const { context, propagation, trace, ROOT_CONTEXT } = api
   const options = { kind: api.SpanKind.SERVER }

@@ -25,9 +25,9 @@ import {
   wrongClock,
 } from './protocol.ts'
 
-/** Interval to check changes without an event: readiness, returning peers, and a new root after registers expired. */
+/** How often to look for changes that emit no event: readiness, returning peers and expired registers. */
 const publishEveryMs = 250
-/** Milliseconds until a worker is replaced, so that repeated failures do not use a whole core. */
+/** Delay before restarting a worker, so that a crash loop does not use up a core. */
 const replaceAfterMs = 200
 
 export interface EvaluationWorkersDeps {

@@ -4,7 +4,7 @@ import type { CompiledFlag } from '../../evaluation/ruleset/ruleset.ts'
 import type { Exposures, Observations } from '../../http/workers/worker-api.ts'
 import type { Poll } from '../../receipts/client.ts'
 
-/** Milliseconds for which observations wait. Waking the main thread takes longer than an evaluation. */
+/** Observations are batched because waking the main thread costs more than an evaluation. */
 const waitMs = 10
 
 /** Collects the exposures and polls of a worker, and sends them to the main thread in batches. */

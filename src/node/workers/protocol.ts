@@ -26,19 +26,19 @@ export interface WorkerTask extends TelemetrySettings {
   readonly shared: Int32Array
 }
 
-/** Index of the number of the newest change. A worker without that change proxies its requests. */
+/** Slot for the newest change number. A worker that is behind forwards its requests to the main thread. */
 export const newest = 0
-/** Index of a flag that is 1 while the node may be stale. */
+/** Slot that is 1 while the node may be stale. */
 export const stale = 1
-/** Index of a flag that is 1 while the system clock is wrong. Workers read that clock, so they proxy all requests. */
+/** Slot that is 1 while the system clock is wrong. Workers have no other clock, so they forward all requests. */
 export const wrongClock = 2
-/** Index of the characters of observations that the main thread has not recorded yet. */
+/** Slot for the size of the observations that the main thread has yet to record, in characters. */
 export const backlog = 3
-/** Index of a flag that is 1 while the node is starting or cut off. Workers then proxy all requests. */
+/** Slot that is 1 while the node is starting or isolated. Workers then forward all requests. */
 export const behind = 4
 /** The size of the shared memory. */
 export const sharedBytes = 5 * Int32Array.BYTES_PER_ELEMENT
-/** Characters from which workers proxy all requests, so that they cannot outrun the main thread. */
+/** Backpressure: above this many characters, workers forward all requests rather than outrun the main thread. */
 export const backlogMax = 16 * 1024 * 1024
 
 /** A change of the ruleset, with its new root. */

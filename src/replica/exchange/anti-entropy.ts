@@ -17,12 +17,9 @@ import { SyncTimeout } from './sync-timeout.ts'
 
 /** The result of a session. */
 export type SyncOutcome =
-  /** Both nodes have everything that they had at the beginning. */
+  /** Each node now has everything that the other had when the session began. */
   | 'done'
-  /**
-   * The peer, of an earlier release, also sent parts of later changes, or this node has only compared. The next session
-   * completes this one.
-   */
+  /** We only compared, or an older peer also sent parts of later changes. The next session finishes the job. */
   | 'unsettled'
   /** The peer may have deleted registers of this node, so nothing was merged. See `DeletionHorizon`. */
   | 'too-old'
@@ -50,7 +47,7 @@ export type AntiEntropyDeps = Omit<CollectionDeps, 'profile'> & {
   readonly horizon: DeletionHorizon
   /** Received records that are not part of the map yet. */
   readonly waiting?: RegisterMap | undefined
-  /** True while the map has only a part of a large write. Peers must not take such a state for a whole one. */
+  /** True while a large write is partly merged, a state that peers must not copy. */
   readonly isMerging: () => boolean
   /** True for registers that a joining node receives last. See `Retention`. */
   readonly isLog?: (key: string) => boolean
@@ -70,7 +67,7 @@ interface Running {
   activeMs: number
 }
 
-/** The anti-entropy sessions of a node: at most one of its own, and `syncsServedMax` of peers. */
+/** Runs anti-entropy sessions: at most one that this node opened, plus `syncsServedMax` that peers opened. */
 export class AntiEntropy {
   readonly #deps: AntiEntropyDeps
   readonly #host: SyncHost
@@ -80,7 +77,7 @@ export class AntiEntropy {
   readonly #timeout = new SyncTimeout()
   /** The last session that ended without an answer. A late frame shows that the link is only slow. */
   #abandoned: { readonly peer: Address; readonly id: number; readonly activeMs: number } | null = null
-  /** True until this node has everything of a peer except its log. */
+  /** True until this node has copied everything but the audit log from a peer. */
   #isJoining = true
   /** True if this node started without data. */
   #isNew = true
@@ -100,7 +97,7 @@ export class AntiEntropy {
     return this.#opened !== null || this.#hasEnoughToTake() || this.#deps.isMerging()
   }
 
-  /** True while the peer has a session with this node, which makes another one needless. */
+  /** True if the peer has already opened a session with us, so that we need not open one. */
   isServing(peer: Address): boolean {
     return this.#served.has(peer)
   }
@@ -188,7 +185,7 @@ export class AntiEntropy {
     return 'unsettled'
   }
 
-  /** The session has ended, for example because the link was down. The next one needs fewer records then. */
+  /** The session is over, perhaps because the link dropped. Keeping its late records shortens the next one. */
   #takeLate(now: Now, from: Address, frame: SyncFrame): void {
     const { session, records } = frame
     if (this.#abandoned?.peer === from && this.#abandoned.id === session) {
@@ -229,7 +226,7 @@ export class AntiEntropy {
     this.#end(now, running, 'silent')
   }
 
-  /** The peer is no member any more, so its sessions need not wait for their timeout. */
+  /** Ends a departed peer's sessions without waiting for their timeout. */
   onGone(now: Now, peer: Address): void {
     for (const running of this.#with(peer)) this.#end(now, running, 'silent')
   }
@@ -243,13 +240,13 @@ export class AntiEntropy {
   }
 
   #serve(now: Now, from: Address, frame: SyncFrame): Running | undefined {
-    // A peer opens no session while another is running, so it has given these up or has restarted.
+    // A peer only runs one session at a time, so it has either abandoned these or restarted.
     const givenUp = this.#with(from).filter((running) => running !== this.#opened || running.session.turn > 0)
-    // A new session would send the records again that are still on their way.
+    // A new session would resend the records that are still in flight.
     if (givenUp.length > 0 && this.#deps.effects.isSending(from)) return this.#refuse(from, frame)
     for (const running of givenUp) this.#end(now, running, 'yielded')
     const crossing = this.#opened?.session.peer === from ? this.#opened : null
-    // If both nodes open a session, the one of the lower address continues.
+    // If both nodes open a session at once, the lower address wins.
     const isFull = this.#served.size >= syncsServedMax || (crossing !== null && this.#deps.self < from)
     if (isFull || this.#deps.isMerging() || (crossing === null && this.#hasEnoughToTake()))
       return this.#refuse(from, frame)
@@ -272,7 +269,7 @@ export class AntiEntropy {
     return false
   }
 
-  /** After an absence, every peer would send everything. One at a time is enough. */
+  /** After downtime, every peer would send us the same data, so take it from one at a time. */
   #hasEnoughToTake(): boolean {
     const isInTouch = this.#opened !== null || this.#served.size > 0
     return this.#isFilling() || (isInTouch && this.#deps.map.isEmpty)

@@ -8,11 +8,11 @@ import type { Address } from '../ports.ts'
 import type { Packet } from '../wire/wire-fields.ts'
 import type { SyncSession } from './sync-session.ts'
 
-/** Interval in which a leaving node requests confirmations. */
+/** How often a departing node asks for confirmation. */
 const askMs = 100
-/** Interval in which it checks whether its last writes are merged. */
+/** How often it checks whether its last writes have been merged. */
 const settleMs = 5
-/** Nodes of earlier releases do not confirm. They save what they receive within 1.2 s. */
+/** Older releases do not confirm, but they save what they receive within 1.2 s. */
 const savedAfterMs = 2_000
 
 /** Values of `farewell` in packets. Requests and their confirmations have higher numbers. */

@@ -4,17 +4,17 @@ import type { CollectionDeps } from '../collection-deps.ts'
 import type { Peer } from '../gossip/peers.ts'
 import type { AntiEntropy, SyncOutcome } from './anti-entropy.ts'
 
-/** Time that gossip has to remove a difference at the first contact. */
+/** How long gossip gets to close a gap after first contact. */
 const firstContactJitterMs = 100
 /** A hint means that there are too many changes for gossip. */
 const syncHintJitterMs = 50
-/** An older root is requested again before a session starts. */
+/** A root older than this is refreshed before a session starts. */
 const freshMs = 200
-/** Time until another peer is asked if one does not answer, in addition to the round trip. */
+/** How long to wait for a peer, on top of the round trip, before trying another. */
 const responseMs = 400
 /** Peers asked in parallel when a reader waits. */
 const urgentProbes = 16
-/** Time during which every difference triggers a session, because a reader waits. */
+/** While a reader is waiting, any difference triggers a session for this long. */
 const urgentMs = 1_000
 /** A larger mesh skips probes of near peers while all agree. Nodes that receive a change send all of them again. */
 const smallMeshPeersMax = 32
@@ -52,7 +52,7 @@ export class SyncSchedule {
     if (!isOptional || !this.#isLargeAndQuiet()) this.#probe(now, [peer])
   }
 
-  /** True if no peer has last reported another root than the present one. */
+  /** True in a large cluster whose peers all last reported our current root. */
   #isLargeAndQuiet(): boolean {
     const { peers, map } = this.#deps
     if (peers.size <= smallMeshPeersMax) return false
@@ -108,7 +108,7 @@ export class SyncSchedule {
     this.#arm(now, whenMs(peer))
   }
 
-  /** A write of the peer waits for this node, so earlier failures must not delay a session for long. */
+  /** The peer's write is waiting for this node, so cut any backoff short. */
   onAwaited(now: Now, peer: Peer): void {
     peer.syncNotBeforeMs = Math.min(peer.syncNotBeforeMs, now.monotonicMs + responseMs)
   }
@@ -161,7 +161,7 @@ export class SyncSchedule {
     this.#armNext(now)
   }
 
-  /** Doubles from 1 s to 15 s, minus up to half at random. */
+  /** Exponential backoff from 1 s to 15 s, with up to 50% jitter. */
   #backOff(now: Now, peer: Peer): void {
     const fullMs = Math.min(backoffMsMax, backoffMsMin * 2 ** peer.syncFailures)
     peer.syncFailures++

@@ -12,22 +12,22 @@ import type { SyncFrame } from '../wire/wire-fields.ts'
 import { fingerprintBytes, listOf, listOverheadBytes, type RangeList, summaryBytes } from '../wire/wire-ranges.ts'
 import { frameBytesWanted } from './record-frames.ts'
 
-/** Registers in a range that are listed instead of split again. A list of 32 costs as much as 16 summaries. */
+/** Ranges up to this size are listed rather than split further. A list of 32 costs as much as 16 summaries. */
 const listedMax = 32
 
 const buckets: readonly KeyRange[] = Array.from({ length: bucketCount }, (_, prefix) => ({ bits: bucketBits, prefix }))
 
-/** Bytes per turn on the slowest link, on an unknown one, and on the fastest, where peers merge while more arrives. */
+/** Bytes per round on the slowest link, an unknown one, and the fastest, where peers merge while more arrives. */
 const turnBytesMin = 8 * 1024
 const firstTurnBytes = 32 * 1024
 const turnBytesMax = 8 * frameBytesWanted
-/** A turn should take about a second, so that a broken link costs little and a slow one is always busy. */
+/** A round should take about a second, so that a dropped link loses little and a slow one stays busy. */
 const shortTurnMs = 500
 const longTurnMs = 1_500
-/** Part of the time for a turn that can be due to a busy peer. */
+/** How much of a round's duration we attribute to a busy peer rather than the link. */
 const latencyMsMax = 1_000
 
-/** The content of a turn, without the sender's state. */
+/** What one side says in a round, apart from its state. */
 export type Turn = Pick<
   SyncFrame,
   'more' | 'done' | 'onlyLog' | 'remaining' | 'summaries' | 'lists' | 'wants' | 'records'
@@ -38,7 +38,7 @@ export interface SessionOptions {
   readonly waiting?: RegisterMap | undefined
   /** True for registers that a joining peer gets last, because it is ready without them. */
   readonly isLog?: ((key: string) => boolean) | undefined
-  /** Returns a record if the older one wins nevertheless, so the peer needs it. */
+  /** Returns a record if the older one still wins, in which case the peer needs it. */
   readonly revive?: WriteFormat['revive'] | undefined
 }
 
@@ -107,7 +107,7 @@ export class SyncSession {
     this.peer = peer
   }
 
-  /** The records that the peer has and this side lacks, as far as they are here now. */
+  /** The missing records that have arrived from the peer so far. */
   get gathered(): readonly RegisterRecord[] {
     return [...this.#theirs.values()]
   }
@@ -153,12 +153,12 @@ export class SyncSession {
     this.#spokeMs = monotonicMs
   }
 
-  /** Adapts the size of a turn to the time until the peer has answered. */
+  /** Adapts the round size to how quickly the peer answered. */
   onAnswer(monotonicMs: number): void {
     const tookMs = monotonicMs - (this.#spokeMs ?? monotonicMs)
     if (this.#spokeMs === null) return
     this.#spokeMs = null
-    // The time that a busy peer needs for any response does not depend on the size of the turn.
+    // A busy peer adds the same delay whatever the round size.
     this.#latencyMs = Math.min(this.#latencyMs, tookMs)
     const sendingMs = tookMs - this.#latencyMs
     if (sendingMs < shortTurnMs) this.turnBytes = Math.min(turnBytesMax, 2 * this.turnBytes)
@@ -241,7 +241,8 @@ export class SyncSession {
   #summarize(range: KeyRange): RangeSummary {
     const nothing = { bits: range.bits, prefix: range.prefix, count: 0, fingerprint: { high: 0, low: 0 } }
     const summary = this.state.summarize(range)
-    // The peer would send everything in an empty range, also what waits here. For a difference, it lists its records.
+    // For an empty range, the peer would resend records that we have buffered. Report a difference, so that it lists
+    // them.
     return summary.count === 0 && this.#waitingIn(range).length > 0 ? { ...nothing, count: 1 } : summary
   }
 

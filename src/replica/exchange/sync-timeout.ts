@@ -7,8 +7,8 @@ const headroom = 4
 const memory = 0.9
 
 /**
- * The time without a frame after which a session ends, because the connection broke or the peer stopped. It follows the
- * longest recent wait. With a fixed time, a congested link would only carry comparisons that start again and again.
+ * A session's idle timeout, which adapts to the longest recent wait. With a fixed timeout, a congested link would spend
+ * all its bandwidth on restarted comparisons.
  */
 export class SyncTimeout {
   #longestMs = 0

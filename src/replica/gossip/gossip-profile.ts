@@ -7,24 +7,21 @@ export interface GossipProfile {
   readonly isEager: boolean
   /** Interval between repeats of queued rumors. */
   readonly tickMs: number
-  /** Size from which a record is announced, so that nodes fetch it once instead of receiving it several times. */
+  /** Larger records are only announced, so that each node fetches them once instead of receiving duplicates. */
   readonly inlineBytesMax: number
   /** Peers in each distant region that receive a change from its writer. */
   readonly regionFanout: number
   /** Maximum peers that greet a new member. Otherwise N nodes that start together would send N * N packets. */
   readonly greetedMax: number
-  /** Interval in which a node asks a random peer for its root. */
+  /** How often a node asks a random peer for its root. */
   readonly probeMs: number
-  /** Interval in which a node synchronizes with a random peer, regardless of the roots. */
+  /** How often a node syncs with a random peer, even if their roots match. */
   readonly routineMs: number
-  /** Time that gossip has to remove a difference. A random addition of up to the same length spreads the sessions. */
+  /** How long gossip gets to close a gap before a session starts. Up to 100% jitter spreads out the sessions. */
   readonly patienceMs: number
   /** Pause after a successful session. */
   readonly restMs: number
-  /**
-   * Time to collect records from peers, and published records, before they are written to disk. At most 30 s while the
-   * node has no live peer.
-   */
+  /** How long remote and published records are buffered before they are saved. Capped at 30 s with no live peer. */
   readonly saveMs: number
 }
 
@@ -42,7 +39,7 @@ export const lanProfile: GossipProfile = {
   saveMs: 200,
 }
 
-/** As fast for changes, with fewer packets between them. A change that gossip missed arrives up to 10 s later. */
+/** Spreads changes just as fast, with less idle traffic. A change that gossip misses arrives up to 10 s later. */
 export const slowNetworkProfile: GossipProfile = { ...lanProfile, probeMs: 10_000 }
 
 /**

@@ -12,15 +12,15 @@ const firstTickMs = 60
 /** Rumors from peers are collected for this time, so that a node relays at most 100 pushes per second. */
 const pushIntervalMs = 10
 /**
- * Consecutive local writes that a node sends immediately, and to many peers, although no caller waits for them. At more
- * than 100 per second, later ones spread like rumors from peers, which limits the datagrams of the writer.
+ * How many unawaited local writes in a row go out immediately and to many peers. Above 100 per second, later ones
+ * spread like relayed rumors, which bounds the writer's traffic.
  */
 const writeBurst = 20
-/** Random near peers of a local write. In a mesh of up to 33 nodes, it needs a single hop. */
+/** How many nearby peers get a local write directly. Up to 33 nodes, every write takes a single hop. */
 const writeFanout = 30
-/** Round trips to a distant neighbor that pass before it receives a rumor again. */
+/** Round trips to wait before resending a rumor to a distant neighbor. */
 const distantRepeatTrips = 1.5
-/** Records of a delta that gossip carries. Larger deltas are cheaper over the bulk channel. */
+/** The largest delta that is gossiped. Larger ones are cheaper over the bulk channel. */
 export const deltaRecordsMax = 64
 /** Records per push or tick and peer. Others wait for the next one. */
 const burstRecordsMax = 64
@@ -33,9 +33,9 @@ interface Queued {
   readonly holders: Set<Address>
   /** Number of times that this node has sent the rumor, or received it again. */
   transmits: number
-  /** True for a change of this node that it has not sent yet. */
+  /** True for a local change that has not gone out yet. */
   isUnsent: boolean
-  /** The time at which this node has received the rumor, or last sent it. */
+  /** When this node received or last sent the rumor. */
   activeMs: number
 }
 
@@ -147,7 +147,7 @@ export class Gossip {
     return usedUntilMs <= mostMs
   }
 
-  /** Counts a received rumor or announcement without news as sent, because another node spreads it too. */
+  /** Counts a duplicate as a transmit, since it shows that another node is spreading the rumor too. */
   hearAgain({ key, stamp }: Pick<RegisterRecord, 'key' | 'stamp'>, from: Address): void {
     const queued = this.#queue.get(key)
     if (queued === undefined || queued.rumor.record.stamp !== stamp) return

@@ -13,7 +13,7 @@ export interface Peer {
   readonly id: NodeId
   root: string
   lastHeardMs: number
-  /** Start of the current difference between the roots, or null. */
+  /** When the roots began to differ, or null. */
   differsSinceMs: number | null
   /** Time at which the difference justifies a session. */
   syncDueMs: number

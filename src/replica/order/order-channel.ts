@@ -8,9 +8,9 @@ import { type OrderMessage, orderMessageBytes } from '../wire/wire-order.ts'
 
 /** Interval of `onTick`. */
 const tickMs = 50
-/** Time until a request is repeated, in addition to the round trip. */
+/** How long to wait before a retry, on top of the round trip. */
 const repeatMs = 75
-/** Further time for each peer that owes a response, so that a node repeats at most 100 requests per second. */
+/** Extra delay per pending peer, which caps retries at 100 per second. */
 const repeatMsPerPeer = 10
 /** Leaves room for the state that every packet contains. */
 const roomBytes = packetBytesMax - 50
@@ -21,8 +21,8 @@ interface Debt {
 }
 
 /**
- * Carries the messages about the order of writes. It combines those of one event in a packet, repeats open requests,
- * and notices silent peers. No write waits for a silent peer, so a crash delays writes only once.
+ * Carries write-ordering messages: batches them per event, retries open requests, and detects silent peers. Writes skip
+ * silent peers, so a crash only delays them once.
  */
 export class OrderChannel {
   /** Runs while anything waits for a peer. */
@@ -86,7 +86,7 @@ export class OrderChannel {
       if (takesTurns)
         for (const order of splitBySize(messages, roomBytes, orderMessageBytes))
           outbox.sendPacket(now, [address], { order })
-      // Any packet of the peer shows whether its release knows these messages.
+      // Any packet from the peer will tell us whether its release supports these messages.
       else outbox.sendPacket(now, [address], { answer: true })
     }
     this.#unsent.clear()

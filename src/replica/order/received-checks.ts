@@ -24,8 +24,8 @@ interface ReceivedCheck {
 }
 
 /**
- * Responds to the checks of peers when this node serves their changes, in whichever way these arrive. The unanswered
- * checks tell the node which writes it lacks.
+ * Answers a peer's check once this node is serving its change, however the change arrived. Unanswered checks tell the
+ * node which writes it is missing.
  */
 export class ReceivedChecks {
   readonly #deps: Pick<CollectionDeps, 'map' | 'peers'>
@@ -86,7 +86,7 @@ export class ReceivedChecks {
         this.#waiting.delete(name)
   }
 
-  /** If most nodes cannot get a write, its author has the fault, and must not keep the others from writing. */
+  /** If most nodes cannot fetch a write, its author is the faulty one, and must not block the others from writing. */
   #unreachableWriters(): ReadonlySet<Peer> {
     const isMajority = ({ alsoLacking }: ReceivedCheck) => 2 * (alsoLacking.size + 1) > this.#deps.peers.size + 1
     return new Set(this.#stalledFor(stuckMs).flatMap((received) => (isMajority(received) ? received.peer : [])))

@@ -5,11 +5,11 @@ import type { Check } from '../wire/wire-order.ts'
 import type { OrderChannel } from './order-channel.ts'
 import type { Witness } from './witnesses.ts'
 
-/** Checks that a peer receives again at a time, the oldest first. */
+/** How many checks are resent to a peer at once, oldest first. */
 const repeatedMax = 128
 /** Resources whose last write this node remembers for peers that may lack it. */
 const recentMax = 128
-/** Time after which a peer is sent the records that it has not fetched. It may be unable to connect to this node. */
+/** After this long, push the records that a peer has not fetched. It may be unable to connect to us. */
 const pushAfterMs = 1_000
 
 /** A change for which a caller waits. */
@@ -24,8 +24,8 @@ interface AwaitedChange {
 }
 
 /**
- * Asks all peers to respond when they serve a change, and reports the result with the event `served`. A peer that misses
- * the limit of one write is skipped until it serves that write, like a replica that Kafka considers out of sync.
+ * Asks all peers to confirm that they are serving a change, and emits `served` with the result. A peer that misses the
+ * deadline is skipped until it catches up, like an out-of-sync replica in Kafka.
  */
 export class SentChecks {
   readonly #deps: Pick<CollectionDeps, 'peers' | 'effects' | 'random'>
@@ -33,7 +33,7 @@ export class SentChecks {
   readonly #changes = new Map<string, AwaitedChange>()
   /** The checks to which each peer has not responded, by their number. */
   readonly #open = new Map<Peer, Map<number, { readonly check: Check; readonly change: AwaitedChange }>>()
-  /** The first check whose limit each skipped peer has missed. Repeating it tells the peer that it is behind. */
+  /** The first deadline that each skipped peer missed. Resending that check tells the peer that it is behind. */
   readonly #missed = new Map<Peer, Check>()
   /** By resource, the oldest first. */
   readonly #recent = new Map<string, Check>()

@@ -5,19 +5,19 @@ import type { Peer } from '../gossip/peers.ts'
 import type { OrderMessage } from '../wire/wire-order.ts'
 import type { OrderChannel } from './order-channel.ts'
 
-/** Time for which an idle node keeps the turn. Later, a peer can have found it silent and written without asking. */
+/** How long an idle node keeps the turn. After that, a peer may have given up on it and written without asking. */
 const keptMs = peerWaitMs / 2
-/** Time that a peer has to fetch the writes that it has missed, before it gets the turn without them. */
+/** How long a peer gets to fetch missed writes before it is granted the turn anyway. */
 const catchUpMs = 1_000
 /** A peer that cannot catch up gets that time only this often, because all later writers wait behind it. */
 const catchUpEveryMs = 10_000
-/** Time for which further local writes join a turn that a peer wants. Each would otherwise cost two round trips. */
+/** How long more local writes may join a turn that a peer is waiting for. Each would otherwise cost two round trips. */
 const sharedMs = 100
 /** The lease after a small write that the disk could not store within a full one. Peers would wait in vain again. */
 const shortLeaseMs = 250
-/** The shortest pause during which a peer can have found this node silent, given the interval of its pings. */
+/** The shortest pause in which a peer could have given up on this node, given how often it pings. */
 const pauseMsMin = 0.75 * peerWaitMs
-/** Higher numbers of peers are ignored, so that those of this node stay safe integers. */
+/** Higher request numbers are ignored, so that ours remain safe integers. */
 const numberMax = 2 ** 52
 
 /** The request of this node for the turn. */
@@ -115,7 +115,7 @@ export class Turns {
     this.#advancedMs = this.isIdle ? undefined : now.monotonicMs
   }
 
-  /** During a pause, peers can have written without asking, so their grants are void. */
+  /** Peers may have written without asking while we were paused, so their grants are void. */
   #checkPause({ monotonicMs }: Now): void {
     if (monotonicMs - (this.#advancedMs ?? monotonicMs) >= pauseMsMin && this.#deps.peers.size > 0) this.#release()
   }

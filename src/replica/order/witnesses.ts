@@ -11,8 +11,8 @@ export interface RegisterKinds {
 }
 
 /**
- * Selects few records, so that a node that has them has all: those that arrive separately, and one of the others for
- * each write. That is its last log entry, because a later write can replace other registers, but not this one.
+ * Picks a few records whose presence proves that a node has them all: every ungrouped record, plus each write's last
+ * log entry. Unlike other registers, a log entry cannot be replaced by a later write.
  */
 export function selectWitnesses(records: readonly Witness[], { isGrouped, isLog }: RegisterKinds): Witness[] {
   const separate: Witness[] = []

@@ -10,8 +10,8 @@ import { SentChecks } from './sent-checks.ts'
 import { Turns } from './turns.ts'
 
 /**
- * Makes connected nodes behave like one (docs/decisions/073): a write gets the turn, and keeps it until the checks show
- * that all peers serve it. Nothing of this is stored, and the merge does not depend on it.
+ * Makes connected nodes behave like one server (decision 73). A write takes the turn, and keeps it until all peers
+ * confirm that they are serving it. None of this is stored, and convergence does not depend on it.
  */
 export class WriteOrder {
   readonly turns: Turns

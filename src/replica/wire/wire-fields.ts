@@ -38,7 +38,7 @@ export interface Packet {
   readonly root: string
   /** The sender's wall clock. */
   readonly wallMs: number
-  /** Minimum lead of the receiver's clock over the sender's, or 0. See `clock-check.ts`. */
+  /** The minimum by which the receiver's clock is ahead of the sender's, or 0. See `clock-check.ts`. */
   readonly aheadMs: number
   /** True if the sender's whole map is on disk. */
   readonly durable: boolean
@@ -57,7 +57,7 @@ export interface Packet {
   readonly rumors: readonly Rumor[]
   readonly announcements: readonly Announcement[]
   readonly acks: readonly Ack[]
-  /** Missing if the sender has a release without turns. */
+  /** Missing if the sender's release does not serialize writes. */
   readonly order?: readonly OrderMessage[]
 }
 
@@ -126,7 +126,7 @@ export function packetFields(packet: Packet): unknown[] {
     packet.rumors.map(({ record, ask }) => [packRecord(record), packAsk(ask)]),
     packet.announcements.map(({ key, stamp, ask }) => [key, packStamp(stamp), packAsk(ask)]),
     packet.acks.map(({ stamp, index }) => [packStamp(stamp), index]),
-    // The first releases reject a further field, so they receive no such messages.
+    // The earliest releases reject extra fields, so they are never sent these messages.
     ...(packet.order?.length ? [packet.order.map(packOrderMessage)] : []),
   ]
 }

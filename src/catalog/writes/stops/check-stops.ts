@@ -27,7 +27,7 @@ export function* checkStops(write: PendingWrite): Iterable<Finding | undefined> 
     const intent = findIntent(write.options, change)
     const stopsFor = (after: object) => stopsOf(write.stops, before, after as FlagDefinition, intent)
     if (stopsFor(change.after).length === 0 && !intent.stop?.held) continue
-    // An earlier check can have adjusted the definition.
+    // An earlier check may have adjusted the definition.
     const adjust = (after: object) => applyStops(write, stopsFor(after), before, after as FlagDefinition)
     const { flag, warnings } = adjust(change.after)
     if (flag !== change.after) yield { change, faults: [], adjust: (after) => adjust(after).flag }
@@ -99,7 +99,7 @@ function environmentsUnder(stop: FlagStop, before: FlagDefinition | null, after:
   if (stop.environment !== defaultEnvironment) return [stop.environment]
   const properties = stop.action === 'off' ? (['enabled', 'switchSchedule'] as const) : (['fallthrough'] as const)
   const independent = before ? environmentsWith(before, ...properties) : stop.exempt
-  // An earlier write can have given an environment a copy of the stopped percentages. They stay stopped.
+  // An earlier write may have copied the stopped percentages into an environment, where they must stay stopped.
   const hasCopy = (name: string) =>
     before !== null && sameJson(settingsIn(before, name).targeting.fallthrough, before.fallthrough)
   const isExempt = (name: string) =>

@@ -79,8 +79,8 @@ export function emergency(action: StopAction, environment: string): SwitchIntent
 }
 
 /**
- * Returns the intent of a complete definition of one flag. Its `enabled: false` can be a mere copy. So is
- * `enabled: true` if the definition was read before a stop.
+ * In a full definition, `enabled: false` may just be copied from a read. So may `enabled: true`, if the read happened
+ * before a stop.
  */
 export function intentOfDefinition(body: unknown): SwitchIntent {
   const on = environmentsSetting(body, true)

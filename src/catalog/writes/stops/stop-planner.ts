@@ -53,7 +53,7 @@ export function createStopPlanner({ ruleset, now, newId }: StopPlannerDeps): Pla
       return { ends: plain, registers: plain.map((stop) => stopRegister(stop, null)) }
     }
     const stops = stopsOf(ruleset.stops, before, after, intent)
-    // A new environment starts with its flags off, which is no switch-off.
+    // Flags start out off in a new environment, which does not count as a switch-off.
     const isInUse = (name: string) => intent?.isDirect || ruleset.environment(namespace, name) === name
     const requested = before ? requestedStops({ before, after, intent, nowMs }, isInUse) : []
     if (stops.length + requested.length === 0) return unaffected
