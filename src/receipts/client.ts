@@ -26,12 +26,18 @@ export interface Client {
   currentMs: number
 }
 
+/** What our own clients send with each stream and poll. */
+export interface ClientIdentity {
+  readonly id: string
+  /** True if the client tells a node when it closes, so silence means that it may still be serving flags. */
+  readonly saysGoodbye?: boolean
+}
+
 /** What the node keeps of a poll. Plain data, so that worker threads can pass it on. */
 export interface Poll {
-  /** Identifies the client among those that poll. */
+  /** Identifies the client among those that poll without an `identity`. */
   readonly id: string
-  /** True if the client's streams have the same id, which tells them from those of other processes. */
-  readonly hasOwnId?: boolean
+  readonly identity?: ClientIdentity | undefined
   readonly description: ClientDescription
   /** The program, which may also have a stream. */
   readonly program: string

@@ -5,9 +5,10 @@ import { hash } from '../base/hashing/node-crypto.ts'
 import { pollingClientsMax, streamsMax } from '../base/limits.ts'
 import { nodeTime } from '../base/node-time.ts'
 import type { ClientGroup, ClientScope, FormerClients } from '../counters/client-census.ts'
-import type { Poll } from './client.ts'
+import type { ClientIdentity, Poll } from './client.ts'
 import { type Client, type ClientDescription, pollerOf } from './client.ts'
 import type { ClientPeers } from './client-peers.ts'
+import { IdentifiedClients } from './identified-clients.ts'
 import type { Inquiry } from './inquiry.ts'
 import { inquiry, sumOf } from './inquiry.ts'
 import type { PollingClient } from './polling-clients.ts'
@@ -24,6 +25,11 @@ const responseMs = 100
 const reconnectMs = 3_000
 /** The same for a client that was cut off. After failed attempts, SDKs wait for up to 30 seconds. */
 const reconnectLateMs = 35_000
+/**
+ * The same for a client that vanished without the goodbye it promised. A proxy's `Retry-After` keeps our clients away
+ * for up to 2 minutes. A killed process looks the same, so a longer time would hold up receipts after every crash.
+ */
+const vanishedMs = 130_000
 /** Milliseconds without an answer to a question, after which a client is probably cut off. */
 const overdueMs = 1_000
 
@@ -47,10 +53,7 @@ export class ConnectedClients {
   readonly #streams = new Map<number, StreamClient>()
   /** The streams of one program. */
   readonly #streamsOf = new Map<string, ProgramStreams>()
-  /** The streams of clients that send an id of their own. Such a client reads only its newest stream. */
-  readonly #streamsOfClient = new Map<string, Set<StreamClient>>()
-  /** The programs of those clients, even after their streams have ended. */
-  readonly #programOfClient = new BoundedCache<string, string>(2 * streamsMax)
+  readonly #identified = new IdentifiedClients()
   /** The programs without an open stream, whose last loads other nodes still remember. */
   readonly #ended = new BoundedCache<string, ProgramStreams>(streamsMax)
   /** Recently closed streams by program, each with the wall clock from which its client may have reconnected. */
@@ -74,23 +77,25 @@ export class ConnectedClients {
   }
 
   /** Adds the client of an open stream. Returns a function that removes it. */
-  addStream(stream: StreamClient, programName: string, clientId?: string): () => void {
+  addStream(stream: StreamClient, programName: string, identity?: ClientIdentity): () => void {
     const program = digestOf(programName)
     this.#streams.set(stream.id, stream)
+    stream.isIdentified = identity !== undefined
     const streams = this.#streamsOf.getOrInsertComputed(program, () => new ProgramStreams())
     streams.open(stream)
     stream.expectLoad = () => streams.expectLoad()
     // It has loaded its flags, which looks like a poll.
     const poller = pollerOf(stream.description, programName)
     this.#polling.delete(digestOf(poller))
-    this.#noteReturn(program)
-    const client = clientId ? digestOf(`${poller} ${clientId}`) : ''
-    this.#polling.delete(client)
-    if (client) this.#programOfClient.set(client, program)
-    const own = client ? this.#streamsOfClient.getOrInsert(client, new Set()).add(stream) : undefined
+    const id = identity && digestIdentity(identity, poller)
+    if (id) this.#identified.opened(id, stream)
+    else this.#noteReturn(program)
     return () => {
-      if (own?.delete(stream) && own.size === 0) this.#streamsOfClient.delete(client)
-      this.#remove(stream, program)
+      if (!this.#streams.delete(stream.id)) return
+      const keptMs = this.#returnsLate(stream, program) ? reconnectLateMs : reconnectMs
+      if (id) this.#identified.closed(id, stream, identity?.saysGoodbye ? vanishedMs : keptMs)
+      else this.#keepClosed(stream, program, keptMs)
+      this.#settle(stream)
       streams.close(stream)
       if (streams.size > 0) return
       this.#streamsOf.delete(program)
@@ -104,11 +109,13 @@ export class ConnectedClients {
     return this.addStream(stream, provider.address)
   }
 
-  /** Receives the text of a question from the client. */
+  /** Receives the text of a question from the client, or its goodbye. */
   answer(question: string): void {
     const { id, askedMs, node } = readQuestion(question)
     const stream = this.#streams.get(id)
     if (!stream) {
+      const [, departed] = /^goodbye:([\w.-]{1,64})$/.exec(question) ?? []
+      if (departed) this.#identified.departed(digestOf(departed))
       if (node !== undefined) this.#peers.forward(question)
       return
     }
@@ -116,24 +123,27 @@ export class ConnectedClients {
     if (confirmedMs <= stream.currentMs) return
     stream.seenMs = performance.now()
     stream.currentMs = confirmedMs
-    stream.isAbandoned = false
     this.#answeredMs = stream.seenMs
     this.#settle(stream)
   }
 
   /** A client has received all flags, or that they are unchanged. */
   polled(poll: Poll): void {
+    if (poll.identity) {
+      const id = digestIdentity(poll.identity, pollerOf(poll.description, poll.program))
+      this.#identified.polled(id, poll, poll.identity.saysGoodbye ? vanishedMs : 0)
+      return
+    }
     const id = digestOf(poll.id)
     const program = digestOf(poll.program)
-    const streams = poll.hasOwnId && !this.#streamsOfClient.has(id) ? undefined : this.#streamsOf.get(program)
+    const streams = this.#streamsOf.get(program)
     // Clients with a stream also load changes that do not fit an event.
     if (streams && !poll.isUnchanged) return
     if (!this.#polling.has(id)) {
       if (streams?.explainsPolls(nodeTime.wallMs(), nodeTime.wallMs())) return
       this.#noteReturn(program)
     }
-    // Asking about the client itself keeps another process's stream from hiding it.
-    this.#polling.add(id, poll.hasOwnId ? id : program, poll)
+    this.#polling.add(id, program, poll)
   }
 
   /** A client has sent a report. It counts for the streams of its program. */
@@ -165,7 +175,7 @@ export class ConnectedClients {
 
   /** True while clients poll that `list` does not return. */
   get hasUnlisted(): boolean {
-    return this.#polling.hasUnlisted
+    return this.#polling.hasUnlisted || this.#identified.hasUnlisted
   }
 
   /** Returns the clients that count at this node, after asking the peers about those that can be elsewhere. */
@@ -173,14 +183,14 @@ export class ConnectedClients {
     const isSelected = ({ description }: Client) =>
       description.namespace === scope.namespace &&
       description.environment === (scope.environment ?? description.environment)
-    const open = [...this.#streams.values()].filter(isSelected)
-    const [closed, polling] = await Promise.all([
+    const open = [...this.#streams.values()].filter((stream) => !stream.isIdentified && isSelected(stream))
+    const [identified, closed, polling] = await Promise.all([
+      this.#findOwnIdentified(isSelected),
       this.#findReconnecting(isSelected),
       this.#findOwnPolling(isSelected),
       this.#fetchReports((stream) => !stream.canAnswer && stream.currentMs < sinceMs && isSelected(stream)),
-      this.#markAbandoned(),
     ])
-    return [...open.filter(({ isAbandoned }) => !isAbandoned), ...closed, ...polling]
+    return [...identified, ...open, ...closed, ...polling]
   }
 
   /** Returns the clients of a stopped process without those that count at a live node. */
@@ -197,15 +207,11 @@ export class ConnectedClients {
 
   /** See `inquiry`. */
   respond(question: Inquiry): readonly number[] {
-    const [kind, name] = question
-    const program = (kind === 'poll' && this.#programOfClient.get(name)) || name
+    if (this.#identified.supersedes(question)) return [1]
+    const [kind, program] = question
     const streams = this.#streamsOf.get(program) ?? this.#ended.get(program)
     if (kind === 'streams')
-      return [
-        [...(streams ?? this.#streamsOfClient.get(program) ?? [])].filter(
-          ({ openedWallMs }) => openedWallMs > question[2],
-        ).length,
-      ]
+      return [[...(streams ?? [])].filter(({ openedWallMs }) => openedWallMs > question[2]).length]
     if (kind === 'reports')
       return this.#reports
         .of(program)
@@ -224,19 +230,18 @@ export class ConnectedClients {
       for (const { description } of streams) yield groupOf(description, 0, ['streams', program, wallMs])
     for (const { description, everyMs, program, id, unchangedWallMs } of this.#polling.live())
       yield groupOf(description, everyMs, ['poll', program, id, 0, unchangedWallMs])
+    for (const { client, openStream, inquiry } of this.#identified.latestContacts())
+      if (!openStream) yield groupOf(client.description, 'everyMs' in client ? client.everyMs : 0, inquiry)
   }
 
-  /** Marks silent streams whose client has a newer one. Proxies and a JVM with a full heap can leave them open. */
-  async #markAbandoned(): Promise<void> {
+  async #findOwnIdentified(isSelected: (client: Client) => boolean): Promise<readonly Client[]> {
     const dueMs = performance.now() - overdueMs
-    const silent = new Map<StreamClient, Inquiry>()
-    for (const [client, streams] of this.#streamsOfClient)
-      for (const stream of streams)
-        if ((stream.owesSinceMs ?? dueMs) < dueMs)
-          silent.set(stream, ['streams', client, Math.ceil(stream.openedWallMs)])
-    const found = await this.#peers.inquire([...silent.values()])
-    for (const [index, [stream, question]] of [...silent].entries())
-      stream.isAbandoned = sumOf(found[index]) + sumOf(this.respond(question)) > 0
+    const contacts = [...this.#identified.latestContacts()].filter(({ client }) => isSelected(client))
+    // Proxies and a JVM with a full heap can leave a stream open after its client has moved on.
+    const doubtful = contacts.filter(({ openStream }) => !openStream || (openStream.owesSinceMs ?? dueMs) < dueMs)
+    const found = await this.#peers.inquire(doubtful.map(({ inquiry }) => inquiry))
+    const moved = new Set(doubtful.filter((_contact, index) => sumOf(found[index]) > 0))
+    return contacts.filter((contact) => !moved.has(contact)).map(({ client }) => client)
   }
 
   async #findReconnecting(isSelected: (client: Client) => boolean): Promise<readonly Client[]> {
@@ -267,17 +272,10 @@ export class ConnectedClients {
       streams.takeReports([...this.#reports.of(program), ...(ages[index] ?? []).map((ageMs) => askedMs - ageMs)])
   }
 
-  #remove(stream: StreamClient, program: string): void {
-    if (!this.#streams.delete(stream.id)) return
-    if (stream.isAbandoned) {
-      this.#settle(stream)
-      return
-    }
-    const keptMs = this.#returnsLate(stream, program) ? reconnectLateMs : reconnectMs
+  #keepClosed(stream: StreamClient, program: string, keptMs: number): void {
     // A client that was cut off can have opened its next stream before this node noticed.
     const unansweredMs = performance.now() - (stream.owesSinceMs ?? performance.now())
     const sinceWallMs = Math.floor(nodeTime.wallMs() - unansweredMs)
-    this.#settle(stream)
     this.#closed.getOrInsertComputed(program, () => new Map()).set(stream, sinceWallMs)
     setTimeout(() => this.#forgetClosed(program, stream), keptMs).unref()
   }
@@ -311,6 +309,11 @@ export class ConnectedClients {
     this.#allAnswered.resolve()
     this.#allAnswered = Promise.withResolvers()
   }
+}
+
+/** A goodbye can arrive from another address, so it names only the id. Other clients keep the digest of earlier nodes. */
+function digestIdentity({ id, saysGoodbye }: ClientIdentity, poller: string): string {
+  return digestOf(saysGoodbye ? id : `${poller} ${id}`)
 }
 
 function groupOf({ namespace, environment }: ClientDescription, returnMs: number, trace: Inquiry): ClientGroup {

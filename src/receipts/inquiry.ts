@@ -8,7 +8,7 @@ const wallMs = z.number()
  * Each node responds with a list of numbers.
  */
 export const inquiry = z.union([
-  // How many streams has this program opened since that time?
+  // How many streams has this program opened since that time? For a client's own id: 1 if it was heard from since.
   z.tuple([z.literal('streams'), name, wallMs]),
   // With program, poller, last poll and last unchanged poll: 1 if the node counts this client itself.
   z.tuple([z.literal('poll'), name, name, wallMs, wallMs]),

@@ -9,6 +9,8 @@ const intervalMsMax = 3_600_000
 /** A client after one of its polls. */
 export interface PollingClient extends Client, Pick<Poll, 'id' | 'program'> {
   readonly everyMs: number
+  /** The monotonic time at which the client stops counting. */
+  readonly untilMs: number
   /** The time of the poll, which nodes compare. */
   readonly seenWallMs: number
   /** The time of the last poll without a change, or 0. Clients with a stream send those only at known times. */
@@ -26,8 +28,8 @@ export class PollingClients {
     return performance.now() < this.#unlistedUntilMs
   }
 
-  /** `id` and `program` replace the long names in the poll. */
-  add(id: string, program: string, { description, isUnchanged, statedIntervalMs, startedMs }: Poll): void {
+  /** `id` and `program` replace the long names in the poll. The client counts for at least `keptMs`. */
+  add(id: string, program: string, { description, isUnchanged, statedIntervalMs, startedMs }: Poll, keptMs = 0): void {
     const earlier = this.#clients.get(id)
     const seenMs = performance.now()
     const seenWallMs = Math.floor(nodeTime.wallMs())
@@ -43,6 +45,7 @@ export class PollingClients {
       seenMs,
       currentMs: startedMs,
       everyMs,
+      untilMs: seenMs + Math.max(2 * everyMs, keptMs),
       seenWallMs,
       unchangedWallMs,
     })
@@ -57,24 +60,29 @@ export class PollingClients {
     this.#clients.delete(id)
   }
 
+  ids(): Iterable<string> {
+    return this.#clients.keys()
+  }
+
+  /** Returns the client if it still counts. */
+  find(id: string): PollingClient | undefined {
+    const client = this.#clients.get(id)
+    return client && performance.now() < client.untilMs ? client : undefined
+  }
+
   /** True if the client counts here with a poll after that time. */
   hasPolledAfter(id: string, wallMs: number): boolean {
-    const client = this.#clients.get(id)
-    return client !== undefined && client.seenWallMs > wallMs && performance.now() < endMsOf(client)
+    return (this.find(id)?.seenWallMs ?? wallMs) > wallMs
   }
 
   live(): readonly PollingClient[] {
     const nowMs = performance.now()
-    return [...this.#clients.values()].filter((client) => nowMs < endMsOf(client))
+    return [...this.#clients.values()].filter((client) => nowMs < client.untilMs)
   }
 
   #unlistOldest(): void {
     const oldest = this.#clients.values().next().value as PollingClient
     this.#clients.delete(oldest.id)
-    this.#unlistedUntilMs = Math.max(this.#unlistedUntilMs, endMsOf(oldest))
+    this.#unlistedUntilMs = Math.max(this.#unlistedUntilMs, oldest.untilMs)
   }
-}
-
-function endMsOf({ seenMs, everyMs }: PollingClient): number {
-  return seenMs + 2 * everyMs
 }

@@ -22,8 +22,8 @@ export class StreamClient implements Client {
   isDue = false
   /** The time of the first question that the client has not answered. */
   owesSinceMs: number | undefined
-  /** True if the client has moved on to a newer stream. */
-  isAbandoned = false
+  /** True if `IdentifiedClients` counts the client. */
+  isIdentified = false
   askedMs = 0
   /** The stream has sent all changes until this time. The code that sends its events sets it. */
   sentMs = this.seenMs

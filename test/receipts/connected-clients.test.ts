@@ -14,7 +14,7 @@ function connectClient() {
     () => undefined,
     new ClientPeers({ peers: () => [], ask: async () => undefined }),
   )
-  const open = (id?: string) => clients.addStream(new StreamClient(description, true), 'shop', id)
+  const open = (id?: string) => clients.addStream(new StreamClient(description, true), 'shop', id ? { id } : undefined)
   const poll = { id: pollerOf(description, 'shop'), description, program: 'shop', statedIntervalMs: undefined }
   const close = open()
   vi.advanceTimersByTime(60_000)
@@ -23,8 +23,7 @@ function connectClient() {
     open,
     close,
     load: () => clients.polled({ ...poll, isUnchanged: true, startedMs: performance.now() }),
-    pollAs: (id: string) =>
-      clients.polled({ ...poll, id: `${poll.id} ${id}`, hasOwnId: true, isUnchanged: false, startedMs: 0 }),
+    pollAs: (id: string) => clients.polled({ ...poll, identity: { id }, isUnchanged: false, startedMs: 0 }),
     ask: () => void clients.ask(performance.now()),
     async countAfter(ms: number) {
       vi.advanceTimersByTime(ms)

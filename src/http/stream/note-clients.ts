@@ -2,7 +2,7 @@ import type { IncomingHttpHeaders } from 'node:http'
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import { murmur32 } from '../../base/hashing/hash.ts'
 import type { Scope } from '../../base/scope.ts'
-import type { ClientDescription, ClientKind, Poll } from '../../receipts/client.ts'
+import type { ClientDescription, ClientIdentity, ClientKind, Poll } from '../../receipts/client.ts'
 import { pollerOf } from '../../receipts/client.ts'
 import type { ConnectedClients } from '../../receipts/connected-clients.ts'
 import { StreamClient } from '../../receipts/stream-client.ts'
@@ -55,7 +55,7 @@ export function noteStream(
   { kind, canAnswer }: { readonly kind: ClientKind; readonly canAnswer: boolean },
 ): StreamClient {
   const stream = new StreamClient(describe(contactOf(request), kind), canAnswer)
-  onClose(raw, clients.addStream(stream, programOf(request), clientIdIn(request.headers)))
+  onClose(raw, clients.addStream(stream, programOf(request), readIdentity(request.headers)))
   return stream
 }
 
@@ -78,10 +78,9 @@ export function pollOf(contact: Contact, { kind, isEvaluated, isUnchanged, start
   if ((isEvaluated && (etag ?? position) === undefined) || accept?.includes(';transient=true')) return undefined
   const program = programOf(contact)
   const poller = pollerOf(contact, program)
-  const clientId = clientIdIn(contact.headers)
   return {
-    id: clientId || isEvaluated ? `${poller} ${clientId ?? murmur32(JSON.stringify(contact.asked))}` : poller,
-    hasOwnId: clientId !== undefined,
+    id: isEvaluated ? `${poller} ${murmur32(JSON.stringify(contact.asked))}` : poller,
+    identity: readIdentity(contact.headers),
     description: describe(contact, kind),
     program,
     isUnchanged,
@@ -129,8 +128,9 @@ function programOf({ headers, ip, caller }: Pick<Contact, 'headers' | 'ip' | 'ca
 }
 
 /** Our clients send their id in `Accept`, because a new header would fail the CORS checks of earlier nodes. */
-function clientIdIn({ accept = '' }: IncomingHttpHeaders): string | undefined {
-  return /;client=([\w.-]{1,64})/.exec(accept)?.[1]
+function readIdentity({ accept = '' }: IncomingHttpHeaders): ClientIdentity | undefined {
+  const [, id] = /;client=([\w.-]{1,64})/.exec(accept) ?? []
+  return id ? { id, saysGoodbye: accept.includes(';goodbye=true') } : undefined
 }
 
 function generatedIdIn(headers: IncomingHttpHeaders): string | undefined {

@@ -1,0 +1,93 @@
+import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest'
+import { ClientPeers } from '../../src/receipts/client-peers.ts'
+import { ConnectedClients } from '../../src/receipts/connected-clients.ts'
+import { StreamClient } from '../../src/receipts/stream-client.ts'
+
+beforeEach(() => void vi.useFakeTimers({ toFake: ['setTimeout', 'performance', 'Date'] }))
+afterEach(() => void vi.useRealTimers())
+
+const description = { namespace: 'n', environment: 'e', kind: 'FlagsClient', name: 'shop', address: '::1' } as const
+
+/** Two nodes, whose clients all run on one host. */
+function createNodes(saysGoodbye = true) {
+  const createNode = (peer: 0 | 1): ConnectedClients =>
+    new ConnectedClients(
+      () => undefined,
+      new ClientPeers({
+        peers: () => [{ id: 'peer', address: 'peer' }],
+        ask: async (_address, asked) => 'inquiries' in asked && asked.inquiries.map((one) => nodes[peer].respond(one)),
+      }),
+    )
+  const nodes = [createNode(1), createNode(0)] as const
+  return {
+    nodes,
+    open(node: 0 | 1, id = 'a') {
+      vi.advanceTimersByTime(10)
+      return nodes[node].addStream(new StreamClient(description, true), 'shop', { id, saysGoodbye })
+    },
+    poll(node: 0 | 1) {
+      vi.advanceTimersByTime(10)
+      const poll = { id: 'shop', program: 'shop', description, isUnchanged: false, statedIntervalMs: 5_000 }
+      nodes[node].polled({ ...poll, identity: { id: 'a', saysGoodbye }, startedMs: performance.now() })
+    },
+    async listAfter(ms: number) {
+      vi.advanceTimersByTime(ms)
+      return (await Promise.all(nodes.map((node) => node.list(description, 0)))).flat()
+    },
+  }
+}
+
+test.each(['open', 'poll'] as const)('a vanished client counts past the longest Retry-After: %s', async (contact) => {
+  const mesh = createNodes()
+  mesh[contact](0)?.()
+  expect(await mesh.listAfter(125_000)).toHaveLength(1)
+  expect(await mesh.listAfter(5_000)).toHaveLength(0)
+})
+
+describe.each([0, 1] as const)('after contact with node 0, at node %i', (node) => {
+  test.each(['open', 'poll'] as const)('a goodbye removes the client at once: %s', async (contact) => {
+    const mesh = createNodes()
+    mesh[contact](0)?.()
+    mesh.nodes[node].answer('goodbye:b')
+    expect(await mesh.listAfter(0)).toHaveLength(1)
+    mesh.nodes[node].answer('goodbye:a')
+    expect(await mesh.listAfter(0)).toHaveLength(0)
+  })
+
+  test('another process does not stand in for the client', async () => {
+    const { open, poll, listAfter } = createNodes()
+    open(0)()
+    open(node, 'b')
+    expect(await listAfter(0)).toHaveLength(2)
+    poll(1)
+    expect(await listAfter(0)).toHaveLength(2)
+  })
+
+  test('a poll replaces the stream that a proxy buffers', async () => {
+    const { nodes, open, poll, listAfter } = createNodes()
+    const close = open(0)
+    void nodes[0].ask(performance.now())
+    poll(node)
+    const polled = [{ currentMs: performance.now() }]
+    expect(await listAfter(2_000)).toMatchObject(polled)
+    close()
+    expect(await listAfter(0)).toMatchObject(polled)
+  })
+
+  test('an expired poll does not hide a stream that is cut later', async () => {
+    const { open, poll, listAfter } = createNodes()
+    const close = open(0)
+    poll(node)
+    vi.advanceTimersByTime(200_000)
+    close()
+    expect(await listAfter(10_000)).toHaveLength(1)
+  })
+
+  test('a closed browser tab counts for only three seconds', async () => {
+    const { open, poll, listAfter } = createNodes(false)
+    poll(0)
+    open(node)()
+    expect(await listAfter(0)).toHaveLength(1)
+    expect(await listAfter(3_000)).toHaveLength(0)
+  })
+})
