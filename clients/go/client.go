@@ -366,6 +366,7 @@ func (c *Client) Close(ctx context.Context) error {
 	err := c.Flush(ctx)
 	c.stop()
 	c.running.Wait()
+	c.follower.sayGoodbye(ctx)
 	c.follower.transport.client.CloseIdleConnections()
 	return err
 }

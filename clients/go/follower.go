@@ -16,7 +16,7 @@ import (
 )
 
 const (
-	accepted = "schema=3;protocol=2;portable=true"
+	accepted = "schema=3;protocol=2;portable=true;goodbye=true"
 	// firstPatience is the timeout for the start of a stream. It doubles with each round in which all nodes fail.
 	firstPatience = 500 * time.Millisecond
 	patienceMax   = 10 * time.Second
@@ -29,6 +29,7 @@ const (
 	// searchInterval is the time after which a stale client looks for a better node again.
 	searchInterval = 5 * time.Second
 	staleAfter     = 5 * time.Second
+	goodbyeTimeout = time.Second
 	eventBytesMax  = 256 << 20
 )
 
@@ -97,6 +98,16 @@ func (f *follower) refresh(ctx context.Context) {
 	} else if f.State != Ready {
 		f.nodes.leave(f.nodes.current(), 1)
 	}
+}
+
+// sayGoodbye tells receipts to stop waiting for this client. If it fails, they stop after a timeout.
+func (f *follower) sayGoodbye(ctx context.Context) {
+	if f.options.Serverless || f.State == "" {
+		return
+	}
+	goodbye := request{path: "/stream", timeout: goodbyeTimeout, body: fmt.Appendf(nil, `{"confirm":"goodbye:%x"}`, f.id)}
+	// Services often pass Close the context that their shutdown signal has already canceled.
+	_, _ = f.transport.send(context.WithoutCancel(ctx), f.nodes.current(), goodbye, nil)
 }
 
 func (f *follower) fail(err error) {

@@ -4,7 +4,7 @@ import { FlagsClient, type RulesetCache } from '../../src/sdk/index.ts'
 import { diskCache } from '../../src/sdk/node.ts'
 import { RemoteFlagsClient } from '../../src/sdk/remote.ts'
 import { temporaryFolder } from '../cli/temporary-folder.ts'
-import { rulesetOf, scriptedNode, streamOf } from './scripted-node.ts'
+import { isGoodbye, rulesetOf, scriptedNode, streamOf } from './scripted-node.ts'
 import { until } from './testbed.ts'
 
 const urls = ['http://node']
@@ -35,6 +35,7 @@ function startNetwork() {
     fetch: (async (url, request) => {
       if (network.isDown) throw new TypeError('fetch failed')
       if (String(url).includes('/ofrep/')) return new Response('{"flags":[],"metadata":{}}')
+      if (isGoodbye(request)) return new Response('{}')
       if (request?.method !== 'POST') return node.fetch(url, request)
       network.received.push(JSON.parse(String(request.body)))
       return new Response('{}', { status: 202 })

@@ -55,3 +55,7 @@ function endedBy(response: Response, signal: AbortSignal | null | undefined): Re
   response.body.pipeTo(writable, { signal }).catch(() => undefined)
   return new Response(readable, response)
 }
+
+export function isGoodbye(request: RequestInit | undefined): boolean {
+  return String(request?.body).startsWith('{"confirm":"goodbye:')
+}

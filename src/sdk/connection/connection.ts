@@ -11,10 +11,12 @@ import { type Content, Follower, type NodeState } from './follower.ts'
 import { NodeApi, type NodeRequest } from './node-api.ts'
 import { NodeClock } from './node-clock.ts'
 import { Plan } from './plan.ts'
-import { openClients, released } from './release-process.ts'
+import { openClients, released, saysGoodbye } from './release-process.ts'
 
 /** Maximum milliseconds between signs of life from a healthy node. Streams contain a comment every 15 s. */
 const heardEveryMs = 40_000
+/** Maximum milliseconds by which a goodbye delays `close`. */
+const goodbyeMs = 1_000
 
 /** Keeps the content of a client in sync with the nodes and reports its status. Subclasses hold the content. */
 export abstract class Connection implements Content {
@@ -192,8 +194,21 @@ export abstract class Connection implements Content {
     clearTimeout(this.#staleTimer)
     this.#settle()
     const report = async (savedMax = 0) => this.reporter?.close(savedMax)
-    await (this.cache?.close(report) ?? report())
+    await Promise.all([this.cache?.close(report) ?? report(), this.#sayGoodbye()])
     this.#reporting.abort()
+  }
+
+  /** Tells receipts to stop waiting for this client. If it fails, they stop after a timeout. */
+  async #sayGoodbye(): Promise<void> {
+    if (!saysGoodbye || !this.#node || this.#settings.serverless) return
+    const sent = this.#apiUntil(this.#reporting.signal).confirm(this.#node, `{"confirm":"goodbye:${this.#id}"}`)
+    let timer: ReturnType<typeof setTimeout> | undefined
+    await new Promise((resolve) => {
+      // The timer also keeps the process alive, which requests to `/stream` do not.
+      timer = setTimeout(resolve, goodbyeMs)
+      sent.then(resolve, resolve)
+    })
+    clearTimeout(timer)
   }
 
   /** On edge platforms, a request cannot use the signals of another request. */

@@ -5,7 +5,7 @@ import { schemaVersion } from '../../evaluation/ruleset/schema-version.ts'
 import { FlagsClientError, toClientError } from '../errors.ts'
 import { IdleTimeout } from './idle-timeout.ts'
 import type { NodeClock } from './node-clock.ts'
-import { releaseProcess } from './release-process.ts'
+import { releaseProcess, saysGoodbye } from './release-process.ts'
 import { chunksOf, objectIn } from './response-body.ts'
 
 /** Nodes replace flags with a newer schema by errors. */
@@ -75,7 +75,7 @@ export class NodeApi {
 
   constructor(options: NodeApiOptions) {
     this.#options = options
-    this.#accepted = options.id ? `${accepted};client=${options.id}` : accepted
+    this.#accepted = options.id ? `${accepted};client=${options.id};goodbye=${saysGoodbye}` : accepted
   }
 
   /** Sends a request and reads its response. Fails if the node makes no progress for `responseMs`. */

@@ -15,6 +15,8 @@ interface NodeProcess {
 const { process: named } = globalThis as { readonly process?: NodeProcess }
 /** The edge runtime of Next.js has a `process` whose functions throw. */
 const process = 'EdgeRuntime' in globalThis ? undefined : named
+/** False in browsers and apps, which users leave without closing the client. */
+export const saysGoodbye = !!process?.getBuiltinModule
 const sendHeaders = 'undici:client:sendHeaders'
 
 /**

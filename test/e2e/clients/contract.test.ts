@@ -177,6 +177,25 @@ describe('a client', () => {
     await group.expectNow(flag('pay'), { value: false })
   })
 
+  test('holds up a receipt while a proxy turns it away, but not after it closes', async () => {
+    const { balancer, send, run, client } = await startBalanced({ count: 2 })
+    const group = await ClientGroup.start(client)
+    await group.expectSoon(flag('pay'), { value: true })
+    const countClients = async () => (await send('GET', '/flags/pay/reach')).clients
+    await expect.poll(countClients).toMatchObject({ total: group.clients, confirmed: group.clients })
+    balancer.intercepts = (_request, response) => !!response.writeHead(429, { 'retry-after': '86400' }).end()
+    balancer.closeConnections()
+    await group.expectSoon(status, { state: 'stale' })
+    const { code, out, err } = await run('off', 'pay', '--wait', '--timeout', '2s')
+    expect([code, out + err]).toEqual([1, expect.stringContaining(`0 of ${group.clients} `)])
+    await group.expectNow(flag('pay'), { value: true })
+
+    balancer.intercepts = () => false
+    await group.each(route('/close'))
+    // gunicorn's master keeps its own client.
+    expect(await countClients()).toMatchObject({ total: group.clients - group.services.length })
+  })
+
   test('starts from its cache without a node, and replaces a damaged cache', async () => {
     const { mesh, send, client } = await startBalanced()
     const cache = join(makeDirectory(), 'flags')

@@ -27,6 +27,7 @@ _DELAY_MAX: Final = 5
 _SEARCH: Final = 5
 """Interval in which a stale client looks for a better node."""
 _STALE_AFTER: Final = 5
+_GOODBYE_TIMEOUT: Final = 1
 
 
 class Follower:
@@ -43,13 +44,21 @@ class Follower:
         self.fresh_until = -math.inf
         self._stopped = threading.Event()
         self._applying = threading.RLock()
-        self._stream_type = f"text/event-stream;{_ACCEPTED};client={os.urandom(8).hex()}"
+        self._id = os.urandom(8).hex()
+        self._accepted = f"{_ACCEPTED};client={self._id};goodbye=true"
         self._failures = 0
         self._saved, self._save_at, self._search_at = store.ruleset, 0.0, 0.0
 
     def stop(self) -> None:
         self._stopped.set()
         self.settled.set()
+
+    def say_goodbye(self) -> None:
+        """Tells receipts to stop waiting for this client. If it fails, they stop after a timeout."""
+        if self._store.has_contact and not self._settings.serverless:
+            goodbye = json.dumps({"confirm": f"goodbye:{self._id}"})
+            with suppress(NodeError):
+                self._transport.send(self._nodes.current, Request("/stream", _GOODBYE_TIMEOUT, goodbye))
 
     def step(self) -> float:
         """Follows one node for as long as possible. Returns the seconds until the next attempt."""
@@ -114,7 +123,7 @@ class Follower:
         is_applied = False
         while not is_applied:
             position = self._store.position
-            headers = {"accept": f"application/json;{_ACCEPTED}{parameters}", "last-event-id": position}
+            headers = {"accept": f"application/json;{self._accepted}{parameters}", "last-event-id": position}
             received, document = self._transport.send(node, Request("/ruleset", self._patience(4), None, headers))
             is_applied = self._apply(position, document) is not None
         self._nodes.learn(node, received)
@@ -125,7 +134,8 @@ class Follower:
     def _follow(self, node: str) -> None:
         """Returns if the client stops or needs another stream. Raises if the stream ends."""
         position, state, started = self._store.position, None, time.monotonic()
-        headers = {"accept": self._stream_type, "last-event-id": position, "flags-heartbeat": "true"}
+        accept = f"text/event-stream;{self._accepted}"
+        headers = {"accept": accept, "last-event-id": position, "flags-heartbeat": "true"}
         timeout = self._patience(1 if self._failures > 0 and self._rounds == 0 else 4)
         with self._transport.stream(node, Request("/stream", timeout, None, headers)) as stream:
             self._nodes.learn(node, stream.headers)

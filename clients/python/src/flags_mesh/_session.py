@@ -76,6 +76,7 @@ class Session:
         except NodeError as error:
             log.warning("dropped the last reports: %s", error)
         self.follower.stop()
+        self.follower.say_goodbye()
         self.transport.close()
         if self._following.is_alive() and not self.is_in_listener:
             # The follower writes the cache when its stream ends.

@@ -71,6 +71,11 @@ async def call(body: dict[str, Any]) -> Any:
         flags.flush()
 
 
+@app.post("/close")
+def close() -> None:
+    flags.close()
+
+
 @app.post("/fault/listener")
 def add_failing_listener() -> None:
     flags.on_change(lambda _: sys.exit("The database is down."))

@@ -69,6 +69,7 @@ func main() {
 		defer flags.Flush(ctx)
 		return evaluate(ctx, b)
 	})
+	route("/close", func(ctx context.Context, _ body) any { return flags.Close(ctx) })
 	providerRoutes(flags)
 	route("/fault/listener", func(context.Context, body) any {
 		flags.OnChange(func([]string) { panic("the database is down") })

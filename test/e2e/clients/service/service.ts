@@ -63,6 +63,7 @@ const routes: Record<string, (body: Body) => unknown> = {
     await flags.flush()
     return response
   },
+  '/close': () => flags.close(),
   '/fault/listener'() {
     flags.on('change', () => JSON.parse(''))
     flags.on('change', () => Promise.reject(new Error('The database is down.')))

@@ -29,6 +29,7 @@ final class Follower {
     private static final long SEARCH_MS = 5_000;
     private static final long STALE_AFTER_MS = 5_000;
     private static final long SAVE_MS = 1_000;
+    private static final long GOODBYE_MS = 1_000;
 
     private record NodeState(boolean isReady, String warning) {}
 
@@ -43,9 +44,10 @@ final class Follower {
     private final Store store;
     private final Transport transport;
     private final Nodes nodes;
+    private final UUID id = UUID.randomUUID();
     private final String accepted;
     private volatile long freshUntilMs;
-    private boolean hasContact;
+    private volatile boolean hasContact;
     private int failures;
     private long saveAtMs;
     private long searchAtMs;
@@ -55,8 +57,8 @@ final class Follower {
         this.transport = transport;
         this.nodes = nodes;
         cache = new DiskCache(settings, store);
-        accepted = ";schema=3;protocol=2;portable=true;transient=" + settings.serverless() + ";client="
-                + UUID.randomUUID();
+        accepted =
+                ";schema=3;protocol=2;portable=true;goodbye=true;transient=" + settings.serverless() + ";client=" + id;
     }
 
     State state() {
@@ -89,6 +91,11 @@ final class Follower {
         } catch (NodeException cause) {
             fail(cause);
         }
+    }
+
+    /** Tells receipts to stop waiting for this client. If it fails, they stop after a timeout. */
+    void sayGoodbye() {
+        if (hasContact) confirm(nodes.current, "{\"confirm\":\"goodbye:" + id + "\"}", GOODBYE_MS);
     }
 
     void fail(NodeException cause) {
@@ -168,7 +175,7 @@ final class Follower {
     private NodeState handle(String node, EventReader.Event event, NodeState state) throws NodeException {
         if (event.name().equals("flags"))
             store.take(JsonParser.parseString(event.data()).getAsJsonObject());
-        if (event.name().equals("confirm")) confirm(node, event.data());
+        if (event.name().equals("confirm")) confirm(node, event.data(), patienceMs(1));
         // The events of earlier releases have no content.
         if (List.of("change", "resync", "isolated").contains(event.name())) return poll(node);
         if (!event.name().equals("state")) return state;
@@ -177,10 +184,10 @@ final class Follower {
     }
 
     /** Returns true if the node responds and is not isolated. It repeats its question if the answer is lost. */
-    private boolean confirm(String node, String answer) {
+    private boolean confirm(String node, String answer, long timeoutMs) {
         try {
             return !transport
-                    .send(node, new Request("/stream", patienceMs(1), answer))
+                    .send(node, new Request("/stream", timeoutMs, answer))
                     .isStale();
         } catch (NodeException unreachable) {
             return false;
@@ -193,7 +200,7 @@ final class Follower {
                 Threads.nowMs() + SEARCH_MS / 2 + ThreadLocalRandom.current().nextLong(SEARCH_MS);
         var better = nodes.shuffled().stream()
                 .limit(Nodes.ROUND_MIN)
-                .filter(node -> confirm(node, "{\"confirm\":\"\"}"))
+                .filter(node -> confirm(node, "{\"confirm\":\"\"}", patienceMs(1)))
                 .findFirst();
         better.ifPresent(node -> nodes.current = node);
         return better.isPresent();

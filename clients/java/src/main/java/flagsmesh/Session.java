@@ -60,6 +60,7 @@ final class Session {
         NodeException failure = reporter.flush();
         if (failure != null) Log.warn("dropped the last reports", failure.getMessage());
         follower.cache.save();
+        if (!settings.serverless()) follower.sayGoodbye();
         threads.end();
         if (wasInterrupted) Thread.currentThread().interrupt();
     }

@@ -124,6 +124,11 @@ public class ClientService {
         }
     }
 
+    @PostMapping("/close")
+    void closeClient() {
+        flags.close();
+    }
+
     @PostMapping("/fault/listener")
     void addFailingListener() {
         flags.onChange(keys -> throwUnchecked(new SQLException("The database is down.")));
