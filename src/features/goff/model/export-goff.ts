@@ -78,7 +78,7 @@ function targetingOf(flag: FlagDefinition, settings: EffectiveSettings, logic: F
   const last = all.findIndex((rule) => isAlways(rule.if))
   if (last < 0) throw new Inexpressible('users without a matching rule get no variation')
   const reachable = all.slice(0, last + 1)
-  const { bucketBy, isGuarded } = bucketingOf(reachable, first.length > 0)
+  const { bucketBy, isGuarded } = bucketingOf(reachable, first.length > 0, flag)
   const served = (isGuarded ? reachable.slice(1) : reachable).map(
     (rule): GoffRule => ({
       ...resultOf(rule.serve, flag),
@@ -103,10 +103,14 @@ function targetingOf(flag: FlagDefinition, settings: EffectiveSettings, logic: F
  * Returns the attribute that identifies the subjects. A flag with percentages has no value for contexts without it,
  * also where a rule would serve a variation. The import therefore adds a first rule, the guard.
  */
-function bucketingOf(rules: readonly Rule[], hasMore: boolean): { bucketBy: string; isGuarded: boolean } {
+function bucketingOf(
+  rules: readonly Rule[],
+  hasMore: boolean,
+  flag: FlagDefinition,
+): { bucketBy: string; isGuarded: boolean } {
   const splits = rules.flatMap(({ serve }) => ('rollout' in serve ? [serve.rollout] : []))
   const [guard] = rules
-  const guarded = guard && guardedAttribute(guard, splits.length > 0)
+  const guarded = guard && guardedAttribute(guard, splits.length > 0, flag)
   const names = new Set([
     ...splits.map(({ bucketBy }) => oneAttribute(bucketBy) ?? 'targetingKey'),
     ...(guarded ? [guarded] : []),
@@ -122,8 +126,13 @@ function bucketingOf(rules: readonly Rule[], hasMore: boolean): { bucketBy: stri
 }
 
 /** Returns the attribute of the rule that `translateGoff` adds for contexts without it. */
-function guardedAttribute({ if: condition, serve }: Rule, hasSplits: boolean): string | undefined {
-  if (!('jsonLogic' in serve) || serve.jsonLogic !== null) return undefined
+function guardedAttribute(
+  { if: condition, serve }: Rule,
+  hasSplits: boolean,
+  flag: FlagDefinition,
+): string | undefined {
+  const servesOff = hasSplits && 'variation' in serve && flag.variations[serve.variation] === false
+  if (!servesOff && !('jsonLogic' in serve && serve.jsonLogic === null)) return undefined
   const [noText] = 'any' in condition ? condition.any : [condition]
   const attribute = noText && 'not' in noText && 'attribute' in noText.not ? noText.not.attribute : ''
   const expected: Condition = { not: { attribute, op: 'typeIs', values: ['string'] } }

@@ -16,7 +16,8 @@ import { isSplit, serveOf } from './goff-serve.ts'
 import { QueryError } from './goff-tokens.ts'
 
 /**
- * Translates a file of GO Feature Flag. Every context gets the same variation as there.
+ * Translates a file of GO Feature Flag. Every context gets the same variation as there, except that a flag at 0%
+ * is also off for contexts without a key.
  *
  * | GO Feature Flag | here |
  * |---|---|
@@ -158,7 +159,7 @@ class FlagTranslation {
 
   /**
    * Returns a first rule for contexts without the bucketing key. A flag with a rollout or a bucketing key has no value
-   * for them, regardless of the rules that match.
+   * for them, regardless of the rules that match. At 0% they get `false`, because the caller's default may be `true`.
    */
   #guardOf({ rules, defaultRule }: GoffState): Rule | undefined {
     const { bucketingKey, scheduledRollout } = this.#flag
@@ -166,11 +167,19 @@ class FlagTranslation {
     const hashes = [...rules, defaultRule, ...steps].some(isSplit)
     // If all rules are rollouts, they already return the caller's default without a subject.
     const needless = hashes && [...rules.filter(({ disable }) => !disable), defaultRule].every(isSplit)
-    if (!bucketingKey && (!hashes || needless)) return undefined
+    const off = this.#offVariationAtZero(defaultRule)
+    if (!bucketingKey && off === undefined && (!hashes || needless)) return undefined
     const attribute = bucketingKey || 'targetingKey'
     const noText: Condition = { not: { attribute, op: 'typeIs', values: ['string'] } }
     const condition: Condition = hashes ? { any: [noText, { attribute, op: 'flagd:in', values: [''] }] } : noText
+    if (off !== undefined) return { description: `Off without ${attribute}`, if: condition, serve: { variation: off } }
     return { description: `Without ${attribute} the caller's default`, if: condition, serve: callersDefault }
+  }
+
+  /** Returns the variation if the rule's percentages serve `false` to everyone. */
+  #offVariationAtZero({ percentage, progressiveRollout }: GoffRule): string | undefined {
+    const served = Object.entries(percentage ?? {}).flatMap(([name, share]) => (share > 0 ? name : []))
+    return !progressiveRollout && served.every((name) => this.#flag.variations[name] === false) ? served[0] : undefined
   }
 
   #serveOf(rule: GoffRule, path: string): Serve | undefined {

@@ -205,3 +205,13 @@ test('the engine of GO Feature Flag accepts long lists and many conditions', () 
         expect(variationOf(twin, key, context), key).toBe(variationOf(ruleset, key, context))
   }
 })
+
+test.each([{}, { bucketingKey: 'team' }, { targeting: [{ query: 'staff eq true', variation: 'on' }] }])(
+  'an imported flag at zero percent is off without a user, and exports unchanged: %j',
+  (rest) => {
+    const f = { variations, defaultRule: { percentage: { on: 0, off: 100 } }, ...rest }
+    const ruleset = imported({ f })
+    expect(variationOf(ruleset, 'f', {})).toBe('off')
+    expect(exported(ruleset)).toEqual(f)
+  },
+)
