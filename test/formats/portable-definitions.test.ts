@@ -23,6 +23,8 @@ function importedConditions(value: Json): Condition[] {
       { [name]: [value, a] },
       { [name]: [{ var: 'b.a' }, value] },
       { [name]: [{ var: ['a', ''] }, value] },
+      { [name]: [{ var: ['b.a', value] }, value] },
+      { [name]: [value, { var: ['a', []] }] },
       { [name]: [-1, a, value] },
     ]),
     ...['=', '!=', '<', '<=', '>', '>=', '^', '~'].map((name) => ({ sem_ver: [a, name, value] })),
@@ -48,6 +50,8 @@ const contexts = [
   { 'b.a': 'pro' },
   { b: [{ a: 'pro' }] },
   { b: 'pro' },
+  { b: null },
+  { b: {} },
   ...attributeValues.map((a) => ({ a, b: { a } })),
 ]
 
@@ -105,6 +109,8 @@ test('rewritten rules keep their results for each kind of constant', heavy, () =
 
 test.each([
   matching({ jsonLogic: { '==': [{ var: 'account.plan' }, 'pro'] } }),
+  matching({ jsonLogic: { '==': [{ var: 'plan' }, null] } }),
+  matching({ jsonLogic: { in: ['beta', { var: ['groups', []] }] } }),
   matching({ attribute: 'plan', op: 'goff:eq', values: ['premium'] }),
   serving({
     if: [{ in: ['@example.com', { var: 'email' }] }, 'on', { if: [{ '===': [{ var: 'beta' }, true] }, 'off'] }],

@@ -36,7 +36,9 @@ export function rewriteJsonLogic(expression: Json): Rewrite {
   if (operands.length === 2) {
     const isSwapped = operationOf(second)[0] === 'var'
     const [variable, value] = isSwapped ? [second, first] : [first, second]
-    if ([value].flat().some((item) => typeof item === 'object')) return unknown
+    if (!isConstant(value)) return unknown
+    if (operator === '==' && value === null)
+      return onVariable(expression, variable, (actual) => equalsNull(actual, isSwapped))
     return onVariable(expression, variable, (actual) =>
       comparison(actual, isSwapped ? swapped.get(operator) : operator, value),
     )
@@ -49,16 +51,20 @@ export function rewriteJsonLogic(expression: Json): Rewrite {
     : unknown
 }
 
+function isConstant(operand: Json): boolean {
+  return [operand].flat().every((item) => item === null || typeof item !== 'object')
+}
+
 /** `compare` handles an attribute that is present, and must not match a missing one, for which the engine decides. */
 function onVariable(expression: Json, variable: Json, compare: (actual: Attribute) => Rewrite): Rewrite {
-  const [operator, [path, fallback]] = operationOf(variable)
-  if (operator !== 'var' || typeof path !== 'string' || typeof fallback === 'object') return unknown
+  const [operator, [path, fallback = null]] = operationOf(variable)
+  if (operator !== 'var' || typeof path !== 'string' || !isConstant(fallback)) return unknown
   const steps = path.split('.')
   // JsonLogic also reads the items and length of lists and strings, and we read a numeric `targetingKey` as a string.
   if (!steps.every((step) => attributeOf({ var: step })) || /\.(\d|length\b|targetingKey)/.test(path)) return unknown
   const actual = attributeNamed(steps.at(-1) as string)
   const present = compare(actual)
-  const ifMissing = present.known === never ? undefined : resultIfMissing(expression, steps)
+  const ifMissing = present.known === never ? undefined : resultsIfMissing(expression, steps)
   if (ifMissing === undefined) return unknown
   // A dotted name would also match an attribute of exactly that name.
   const within = (inner: Condition) =>
@@ -69,15 +75,23 @@ function onVariable(expression: Json, variable: Json, compare: (actual: Attribut
         inner,
       )
   const withinOrMissing = (inner: Condition) => not(within(not(or(inner, actual.isMissing))))
-  return { known: withinOrMissing(present.known), holds: (ifMissing ? withinOrMissing : within)(present.holds) }
+  const unlessNull = (ifMissing.absent ? withinOrMissing : within)(present.holds)
+  const known = withinOrMissing(present.known)
+  // Clients drop a `targetingKey` of null.
+  if (ifMissing.null === ifMissing.absent || path === 'targetingKey') return { known, holds: unlessNull }
+  // The default of a `var` does not apply to null, which our operators cannot tell from an absent attribute. Clients
+  // that do not know `nullAt` ask a node.
+  const nullTest = { nullAt: steps, jsonLogic: { '===': [{ var: [path, true] }, null] } }
+  const isNull = and(within(actual.isMissing), nullTest)
+  return { known, holds: ifMissing.null ? or(unlessNull, isNull) : and(unlessNull, not(isNull)) }
 }
 
-/** Returns undefined if the expression fails, or if it tells null from an absent attribute, which we cannot. */
-function resultIfMissing(expression: Json, steps: readonly string[]): boolean | undefined {
+/** Returns undefined if the expression fails. */
+function resultsIfMissing(expression: Json, steps: readonly string[]): Record<'absent' | 'null', boolean> | undefined {
   try {
     const { holds } = library('jsonLogic').compile(expression, '', newCompilation(permissiveResolver))
     const withNull = steps.reduceRight<Record<string, Json> | null>((inner, step) => ({ [step]: inner }), null)
-    return holds({}, 0) === holds(withNull ?? {}, 0) ? holds({}, 0) : undefined
+    return { absent: holds({}, 0), null: holds(withNull ?? {}, 0) }
   } catch {
     return undefined
   }
@@ -86,6 +100,11 @@ function resultIfMissing(expression: Json, steps: readonly string[]): boolean | 
 function isTruthy(actual: Attribute): Rewrite {
   // `!` negates a list's first item.
   return { known: not(actual.is('array', 'object')), holds: not(or(actual.isMissing, actual.isOneOf(['', 0, false]))) }
+}
+
+/** JsonLogic reads null as 0. With null on the left, it also converts a list such as `[]` to a number. */
+function equalsNull(actual: Attribute, isNullFirst: boolean): Rewrite {
+  return { known: isNullFirst ? not(actual.is('array', 'object')) : always, holds: actual.isOneOf([0, false]) }
 }
 
 const swapped = new Map(
@@ -105,7 +124,7 @@ function comparison(actual: Attribute, operator: string | undefined, value: Json
   if (Array.isArray(value)) return operator === 'in' ? exactly(actual.isOneOf(value)) : unknown
   if (operator === '===') return exactly(actual.isOneOf([value]))
   const order = orders.get(operator)
-  if (order) return looseComparison(actual, order, value)
+  if (order && value !== null) return looseComparison(actual, order, value)
   if (typeof value !== 'string') return unknown
   if (operator === 'starts_with') return exactly(actual.text('startsWith', [value]))
   if (operator === 'ends_with') return exactly(actual.text('endsWith', [value]))

@@ -314,6 +314,8 @@ describe('a client', () => {
     await send('PUT', '/flags/menu', computedPlan('pro'))
     const all = [
       { jsonLogic: { and: [{ '==': [{ var: 'plan' }, 'pro'] }, { '>': [{ var: 'account.seats' }, 5] }] } },
+      { jsonLogic: { '==': [{ var: 'banned' }, null] } },
+      ...['tier', 'account.tier'].map((path) => ({ jsonLogic: { '==': [{ var: [path, 'basic'] }, 'basic'] } })),
       { attribute: 'plan', op: 'goff:eq', values: ['PRO'] },
       ...['flagd:in', 'unleash:IN', 'launchdarkly:in'].map((op) => ({ attribute: 'plan', op, values: ['pro'] })),
       { attribute: 'name', op: 'matches', values: ['^\\p{Cyrillic}+$'] },
@@ -332,7 +334,10 @@ describe('a client', () => {
     balancer.intercepts = () => false
     await group.expectNow(flag('menu', { plan: 'pro', ...ann }), { value: true })
     await mesh.node(0).end('SIGKILL')
-    await group.expectNow(flag('imported', { plan: 'pro', account: { seats: 6 }, name: 'Аня' }), { value: true })
+    const matching = { plan: 'pro', account: { seats: 6 }, name: 'Аня' }
+    await group.expectNow(flag('imported', matching), { value: true })
+    for (const other of [{ banned: 'yes' }, { tier: 'gold' }, { tier: null }, { account: { seats: 6, tier: null } }])
+      await group.expectNow(flag('imported', { ...matching, ...other }), { value: false })
     await group.expectNow(flag('imported'), { value: false })
   })
 

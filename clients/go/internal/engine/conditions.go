@@ -39,6 +39,8 @@ func (cc *conditionCompiler) compile(c *condition) test {
 		compiled = cc.flagReturns(c.Flag, c.Variations)
 	case c.Bucket != nil:
 		compiled = belowBucket(compileBuckets(c.Bucket.bucketing, "", cc.builder.clock), c.Bucket.Below)
+	case len(c.NullAt) > 0:
+		compiled = nullAt(c.NullAt)
 	case c.During != nil:
 		compiled = during(c.During, cc.builder.clock)
 	}
@@ -74,6 +76,17 @@ func (cc *conditionCompiler) sequence(conditions []condition, usual verdict) tes
 			}
 		}
 		return usual
+	}
+}
+
+// nullAt matches an attribute that is present and null.
+func nullAt(path []string) test {
+	return func(c Context, _ *memo) verdict {
+		for _, parent := range path[:len(path)-1] {
+			c, _ = valueOf(c[parent]).nested.(Context)
+		}
+		raw, ok := c[path[len(path)-1]]
+		return verdictOf(ok && valueOf(raw).kind == kindMissing)
 	}
 }
 

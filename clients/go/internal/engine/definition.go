@@ -97,6 +97,7 @@ type condition struct {
 		Below float64
 	}
 	During *window
+	NullAt []string
 }
 
 type window struct {

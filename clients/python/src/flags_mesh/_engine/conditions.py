@@ -7,7 +7,7 @@ from .._evaluation import Context
 from .buckets import compile_buckets
 from .operators import OPERATORS, Clock, Operands, items_of, text_shortcut
 from .outcomes import InvalidFlagError, Memo, NeedsNodeError, Test, raising
-from .values import compile_attribute, subject_text
+from .values import compile_attribute, subject_text, to_json
 
 if TYPE_CHECKING:
     from .flags import Flag
@@ -63,6 +63,8 @@ class ConditionCompiler:
                 return self._flag(key, variations)
             case {"bucket": bucketing}:
                 return _bucket(bucketing, self.resolver.clock)
+            case {"nullAt": path}:
+                return _null_at(path)
             case {"during": window}:
                 return _during(window, self.resolver.clock)
         raise ValueError(f"the condition {condition.get('op') or ', '.join(condition)}")
@@ -150,6 +152,19 @@ def _of_items(name: str, quantifier: Callable[[Any], bool], test: Test) -> Test:
     def holds(context: Context, memo: Memo) -> bool:
         items = items_of(read(context))
         return bool(items) and quantifier(test(item if type(item) is dict else {"item": item}, memo) for item in items)
+
+    return holds
+
+
+def _null_at(path: list[str]) -> Test:
+    *parents, name = path
+
+    def holds(context: Context, _memo: Memo) -> bool:
+        holder: Any = context
+        for parent in parents:
+            if type(holder := to_json(holder.get(parent))) is not dict:
+                return False
+        return name in holder and to_json(holder[name]) is None
 
     return holds
 

@@ -67,6 +67,7 @@ final class Conditions {
             if (condition.has("flag"))
                 return serves(condition.get("flag").getAsString(), Json.texts(condition, "variations"));
             if (condition.has("bucket")) return inBucket(Json.object(condition, "bucket"));
+            if (condition.has("nullAt")) return nullAt(Json.texts(condition, "nullAt"));
             if (condition.has("during")) return during(Json.object(condition, "during"));
             return leaveToNode()::raise;
         } catch (RuntimeException unreadable) {
@@ -89,6 +90,17 @@ final class Conditions {
                 if (test.holds(context, memo) == decisive) return decisive;
             }
             return !decisive;
+        };
+    }
+
+    private static Test nullAt(List<String> path) {
+        return (context, memo) -> {
+            Object value = context;
+            for (String step : path) {
+                if (!(value instanceof Map<?, ?> map) || !map.containsKey(step)) return false;
+                value = map.get(step);
+            }
+            return value == null;
         };
     }
 
