@@ -18,14 +18,21 @@ interface Storages {
 export async function openStorages(
   { cache, assignments, requestedScope, apiKey }: Settings,
   scope: Scope,
-  { use, ...deps }: Omit<CacheDeps, 'cache' | 'owner'> & { readonly use: (saved: SavedContent) => unknown },
+  {
+    use,
+    ...deps
+  }: Omit<CacheDeps, 'cache' | 'owner' | 'namedScope' | 'dependsOnKey'> & {
+    readonly use: (saved: SavedContent) => unknown
+  },
 ): Promise<Storages> {
   const { namespace, environment } = requestedScope
   // The key selects whatever the options leave open.
   const owner = checksum(
     JSON.stringify([namespace ?? 'default', environment ?? 'default', namespace && environment ? null : apiKey]),
   )
-  const keeper = cache && new CacheKeeper({ ...deps, cache, owner })
+  const namedScope = environment && `${namespace ?? 'default'} ${environment}`
+  const dependsOnKey = !!apiKey && !(namespace && environment)
+  const keeper = cache && new CacheKeeper({ ...deps, cache, owner, namedScope, dependsOnKey })
   await keeper?.load(use)
   return { assignments: assignments && new Assignments(assignments, scope, deps.onFailure), cache: keeper, remembering }
 }

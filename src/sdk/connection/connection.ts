@@ -98,7 +98,8 @@ export abstract class Connection implements Content {
     try {
       const { openStorages } = await import('../storages.ts')
       const content = () => this.content()
-      const deps = { reporter: this.reporter, content, onFailure, use }
+      const onWarning = (message: string) => this.warn(new FlagsClientError('WARNING', message))
+      const deps = { reporter: this.reporter, content, onFailure, onWarning, use }
       Object.assign(this, await openStorages(this.#settings, this, deps))
     } catch (error) {
       onFailure(`options: ${error}`)

@@ -13,11 +13,16 @@ export interface CacheDeps {
   readonly cache: RulesetCache
   /** Identifies the environment to which the content and the reports belong. */
   readonly owner: number
+  /** Set if the options name the environment. Unlike `owner`, it survives a key rotation. */
+  readonly namedScope: string | undefined
+  /** True if the API key can select the environment or the namespace. */
+  readonly dependsOnKey: boolean
   /** undefined if reports are disabled. */
   readonly reporter: Reporter | undefined
   /** Returns the content to save, or undefined if no node has sent any. */
   readonly content: () => SavedContent | undefined
   readonly onFailure: (issue: string) => void
+  readonly onWarning: (message: string) => void
 }
 
 /**
@@ -37,17 +42,21 @@ export class CacheKeeper {
 
   /** Passes the saved content to `use`, and the saved reports to the reporter. */
   async load(use: (content: SavedContent) => unknown): Promise<void> {
-    const { cache, owner, reporter } = this.#deps
+    const { cache, owner, namedScope, dependsOnKey, reporter } = this.#deps
     try {
       // Caches from earlier releases have no owner.
-      const { reports, owner: writer = owner, ...content } = JSON.parse((await cache.load()) ?? '{}')
-      if (writer !== owner) throw new Error('it was written for another environment, namespace or API key')
+      const { reports, owner: writer, namedScope: savedScope, ...content } = JSON.parse((await cache.load()) ?? '{}')
+      const isSameScope = !!namedScope && namedScope === savedScope
+      if ((writer ?? owner) !== owner && !isSameScope)
+        throw new Error('it was written for another environment, namespace or API key')
       // Nodes know the reports by name, and count each once.
       for (const [index, outbox] of reporter?.outboxes.entries() ?? [])
         outbox.reports.unshift(...(reports?.[index] ?? []))
       this.#hasSavedReports = reports !== undefined
       if (Object.keys(content).length === 0) return
       await use(content)
+      if (dependsOnKey && writer !== owner)
+        this.#deps.onWarning("Using a cache that may belong to another API key's environment or namespace.")
     } catch (error) {
       this.#fail(error)
     }
@@ -79,10 +88,10 @@ export class CacheKeeper {
   #save(): void {
     clearTimeout(this.#timer)
     this.#timer = undefined
-    const { cache, owner, reporter, content } = this.#deps
+    const { cache, owner, namedScope, reporter, content } = this.#deps
     const reports = reporter?.isWaiting ? reporter.outboxes.map((outbox) => outbox.fill(reportsMax)) : undefined
     this.#hasSavedReports = reports !== undefined
-    const text = JSON.stringify({ ...content(), owner, reports })
+    const text = JSON.stringify({ ...content(), owner, namedScope, reports })
     this.#saving = this.#saving.then(() => cache.save(text)).catch((error) => this.#fail(error))
   }
 

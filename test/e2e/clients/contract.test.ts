@@ -357,6 +357,27 @@ describe('a client', () => {
     await other.expectNow(flag('pay'), { errorCode: 'PROVIDER_NOT_READY' })
   })
 
+  test.for([
+    ['after a key rotation, if it names its environment', 'production', []],
+    ['from a release that did not record the key', undefined, ['owner', 'keyDigest']],
+  ] as const)('starts from a cache %s, with a warning', async ([, environment, unrecorded]) => {
+    const { mesh, client } = await startBalanced()
+    const options = { ...client, environment, cache: join(makeDirectory(), 'flags') }
+    const first = await ClientGroup.start(options)
+    const read = ({ language }: ClientService) => readFileSync(`${options.cache}.${language}`, 'utf8')
+    await first.expectSoon(read, expect.stringContaining('pay'))
+    await first.each(({ stop }) => stop())
+    await mesh.node(0).end('SIGKILL')
+    for (const service of first.services) {
+      const saved = JSON.parse(read(service))
+      for (const name of unrecorded) delete saved[name]
+      writeFileSync(`${options.cache}.${service.language}`, JSON.stringify(saved))
+    }
+    const second = await ClientGroup.start({ ...options, apiKey: 'rotated' })
+    await second.expectNow(flag('pay'), { value: true })
+    await second.expectSoon(({ log }) => log(), expect.stringContaining('may belong to another API key'))
+  })
+
   test('in a function that is frozen between calls is current, reports, and survives the loss of nodes', async () => {
     const { mesh, balancer, send, run } = await startBalanced({ count: 2 })
     const group = await ClientGroup.start({

@@ -24,19 +24,22 @@ final class DiskCache {
         scope = settings.query();
         keyDigest = settings.keyDigest();
         this.store = store;
-        if (path != null && Files.exists(path)) restore();
+        if (path != null && Files.exists(path)) restore(!settings.apiKey().isEmpty());
         saved = store.current;
     }
 
-    private void restore() {
+    private void restore(boolean hasKey) {
         try {
             JsonObject document = JsonParser.parseString(Files.readString(path)).getAsJsonObject();
             if (!scope.equals(Json.text(document, "requested", null)))
                 throw new IOException("it belongs to another namespace or environment");
-            // Caches from earlier releases have no digest.
-            if (!keyDigest.equals(Json.text(document, "keyDigest", keyDigest)))
-                throw new IOException("it was written with another API key, which may select another environment");
+            // Caches from earlier releases have no digest, and a rotated key has another one.
+            if (!keyDigest.equals(Json.text(document, "keyDigest", keyDigest)) && !scope.contains("environment="))
+                throw new IOException(
+                        "it was written with another API key. Set environment to keep it when keys change");
             store.take(document);
+            if (hasKey && !keyDigest.equals(Json.text(document, "keyDigest", "")))
+                Log.warn("using a cache that may belong to another API key's environment or namespace", path);
         } catch (IOException | RuntimeException error) {
             Log.warn("cannot read the cache of flags " + path, error);
         }

@@ -35,7 +35,13 @@ import org.springframework.web.bind.annotation.RestController;
 @RestController
 public class ClientService {
     record Options(
-            String[] urls, String apiKey, String cache, Boolean discover, boolean serverless, long remoteTimeoutMs) {}
+            String[] urls,
+            String apiKey,
+            String environment,
+            String cache,
+            Boolean discover,
+            boolean serverless,
+            long remoteTimeoutMs) {}
 
     record Body(
             String flag, String event, Map<String, Object> context, BigDecimal value, String type, Object fallback) {
@@ -72,6 +78,7 @@ public class ClientService {
         return FlagsClient.builder()
                 .urls(options.urls)
                 .apiKey(options.apiKey)
+                .environment(options.environment)
                 .cache(options.cache == null ? null : Path.of(options.cache))
                 .discover(!Boolean.FALSE.equals(options.discover))
                 .serverless(options.serverless)
