@@ -41,6 +41,9 @@ public final class FlagsClient implements AutoCloseable {
     /** Null for fixed flags. */
     private final Session session;
 
+    /** The store keeps numbers as doubles, which cannot hold every long. */
+    private final Map<String, Long> fixedLongs = new HashMap<>();
+
     private final Set<String> unknownKeys = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean isClosed = new AtomicBoolean();
 
@@ -71,7 +74,11 @@ public final class FlagsClient implements AutoCloseable {
         });
         var store = new Store(System::currentTimeMillis);
         store.take(Json.GSON.toJsonTree(Map.of("root", "fixed", "flags", flags)).getAsJsonObject());
-        return new FlagsClient(store, null);
+        var client = new FlagsClient(store, null);
+        values.forEach((key, value) -> {
+            if (value instanceof Long exact) client.fixedLongs.put(key, exact);
+        });
+        return client;
     }
 
     /** Returns whether the value of a flag is true. */
@@ -97,6 +104,8 @@ public final class FlagsClient implements AutoCloseable {
 
     /** Returns the value of a flag if it is a whole number. */
     public long getLong(String key, Context context, long fallback) {
+        Long exact = fixedLongs.get(key);
+        if (exact != null) return exact;
         double value = getDouble(key, context, Double.NaN);
         if (Double.isNaN(value)) return fallback;
         return value == (long) value ? (long) value : ObjectDecoder.mismatch(key, "not a long", fallback);

@@ -89,6 +89,14 @@ class FlagsClientTest {
         assertEquals(new Job(Duration.ofSeconds(5), "12345678"), flags.getObject("job", ANN, Job.class, null));
     }
 
+    @ParameterizedTest
+    @ValueSource(longs = {(1L << 53) + 1, Long.MAX_VALUE, Long.MIN_VALUE})
+    void aFixedLongKeepsItsDigits(long value) {
+        var flags = FlagsClient.fixed(Map.of("limit", value));
+        assertEquals(value, flags.getLong("limit", ANN, 9));
+        assertEquals(9, flags.getInt("limit", ANN, 9));
+    }
+
     @Test
     void theProviderAcceptsALong() throws InstantiationException {
         var user = new ImmutableContext("ann", Map.of("org", new Value((Object) 42L)));
