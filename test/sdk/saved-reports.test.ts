@@ -118,3 +118,21 @@ test('a client that replaces the saved events of another one in the same file em
   await (await start(file)).close()
   expect(errors).toEqual([])
 })
+
+test('saving events offline does not make an unverified cache look verified', async () => {
+  const [network, cache] = [startNetwork(), memoryCache()]
+  cache.text = JSON.stringify({
+    format: 1,
+    root: 'a',
+    namespace: 'default',
+    environment: 'default',
+    flags: [],
+    segments: [],
+  })
+  for (const event of ['open', 'purchase']) {
+    const client = await FlagsClient.connect({ urls, cache, apiKey: 'key', fetch: network.fetch })
+    expect(client.status.warning?.message, event).toContain('may belong to another API key')
+    client.track(event, user)
+    await client.close()
+  }
+})

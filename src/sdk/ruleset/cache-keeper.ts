@@ -31,6 +31,8 @@ export interface CacheDeps {
  */
 export class CacheKeeper {
   readonly #deps: CacheDeps
+  /** Loaded content keeps its original owner until a node sends a change. */
+  #owner: number | undefined
   #hasSavedReports = false
   #isClosed = false
   #timer: ReturnType<typeof setTimeout> | undefined
@@ -38,6 +40,7 @@ export class CacheKeeper {
 
   constructor(deps: CacheDeps) {
     this.#deps = deps
+    this.#owner = deps.owner
   }
 
   /** Passes the saved content to `use`, and the saved reports to the reporter. */
@@ -55,6 +58,7 @@ export class CacheKeeper {
       this.#hasSavedReports = reports !== undefined
       if (Object.keys(content).length === 0) return
       await use(content)
+      this.#owner = writer
       if (dependsOnKey && writer !== owner)
         this.#deps.onWarning("Using a cache that may belong to another API key's environment or namespace.")
     } catch (error) {
@@ -64,12 +68,17 @@ export class CacheKeeper {
 
   /** Call it after each change of the content. */
   changed(): void {
+    this.#owner = this.#deps.owner
+    this.#saveSoon()
+  }
+
+  #saveSoon(): void {
     if (!this.#isClosed) this.#timer ??= setTimeout(() => this.#save(), saveAfterMs)
   }
 
   /** Call it after each attempt to send reports. Without any to save or to remove, it does nothing. */
   reported(): void {
-    if (this.#hasSavedReports || this.#deps.reporter?.isWaiting) this.changed()
+    if (this.#hasSavedReports || this.#deps.reporter?.isWaiting) this.#saveSoon()
   }
 
   /**
@@ -88,10 +97,10 @@ export class CacheKeeper {
   #save(): void {
     clearTimeout(this.#timer)
     this.#timer = undefined
-    const { cache, owner, namedScope, reporter, content } = this.#deps
+    const { cache, namedScope, reporter, content } = this.#deps
     const reports = reporter?.isWaiting ? reporter.outboxes.map((outbox) => outbox.fill(reportsMax)) : undefined
     this.#hasSavedReports = reports !== undefined
-    const text = JSON.stringify({ ...content(), owner, namedScope, reports })
+    const text = JSON.stringify({ ...content(), owner: this.#owner, namedScope, reports })
     this.#saving = this.#saving.then(() => cache.save(text)).catch((error) => this.#fail(error))
   }
 
