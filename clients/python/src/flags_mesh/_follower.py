@@ -44,8 +44,10 @@ class Follower:
         self.fresh_until = -math.inf
         self._stopped = threading.Event()
         self._applying = threading.RLock()
-        self._id = os.urandom(8).hex()
-        self._accepted = f"{_ACCEPTED};client={self._id};goodbye=true"
+        self.id = os.urandom(8).hex()
+        self._accepted = f"{_ACCEPTED};client={self.id};goodbye=true"
+        self.blocked_parent_id: str | None = None
+        """A parent process that serves no requests, and cannot say goodbye itself."""
         self._failures = 0
         self._saved, self._save_at, self._search_at = store.ruleset, 0.0, 0.0
 
@@ -53,15 +55,19 @@ class Follower:
         self._stopped.set()
         self.settled.set()
 
-    def say_goodbye(self) -> None:
-        """Tells receipts to stop waiting for this client. If it fails, they stop after a timeout."""
+    def say_goodbye(self, client_id: str) -> bool:
+        """Tells receipts to stop waiting for a client. Returns false if they have to wait for a timeout instead."""
         if self._store.has_contact and not self._settings.serverless:
-            goodbye = json.dumps({"confirm": f"goodbye:{self._id}"})
+            goodbye = json.dumps({"confirm": f"goodbye:{client_id}"})
             with suppress(NodeError):
                 self._transport.send(self._nodes.current, Request("/stream", _GOODBYE_TIMEOUT, goodbye))
+                return True
+        return False
 
     def step(self) -> float:
         """Follows one node for as long as possible. Returns the seconds until the next attempt."""
+        if self.blocked_parent_id and self.say_goodbye(self.blocked_parent_id):
+            self.blocked_parent_id = None
         node, started = self._nodes.current, time.monotonic()
         try:
             # A proxy can hold streams back.

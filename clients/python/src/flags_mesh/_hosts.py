@@ -7,6 +7,7 @@ import os
 import sys
 from collections.abc import Callable
 from importlib import import_module
+from traceback import walk_stack
 
 
 def forks_without_hooks() -> bool:
@@ -17,10 +18,21 @@ def forks_without_hooks() -> bool:
     return uwsgi.worker_id() == 0 and uwsgi.masterpid() in (0, os.getpid())
 
 
+def _has_greenlets() -> bool:
+    monkey = sys.modules.get("gevent.monkey")
+    return monkey is not None and monkey.is_module_patched("threading")
+
+
+def forked_from_blocked_master() -> bool:
+    """Call it in a fork hook. gunicorn's master never yields to gevent, so a client there cannot confirm changes."""
+    modules = (frame.f_globals.get("__name__", "") for frame, _ in walk_stack(sys._getframe()))
+    callers = (name for name in modules if not name.startswith(("flags_mesh.", "gevent.")))
+    return _has_greenlets() and next(callers, "") == "gunicorn.arbiter"
+
+
 def detach_event_loop() -> bool:
     """Call it first after a fork. Returns true if threads are gevent's greenlets, which survive the fork."""
-    monkey = sys.modules.get("gevent.monkey")
-    if monkey is None or not monkey.is_module_patched("threading"):
+    if not _has_greenlets():
         return False
     # gevent does this only after Python's fork hooks. Until then, the child would consume its parent's socket events.
     import_module("gevent").reinit()

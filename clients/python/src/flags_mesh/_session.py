@@ -5,7 +5,7 @@ from contextlib import suppress
 from typing import Final
 
 from ._follower import Follower
-from ._hosts import forks_without_hooks
+from ._hosts import forked_from_blocked_master, forks_without_hooks
 from ._nodes import Nodes
 from ._remote import RemoteEvaluator
 from ._reporter import Reporter
@@ -28,6 +28,8 @@ class Session:
         self.follower: Follower = Follower(settings, store, self.transport, self.nodes)
         if earlier:
             self.follower.fresh_until = earlier.follower.fresh_until
+            if forked_from_blocked_master():
+                self.follower.blocked_parent_id = earlier.follower.id
         self.reporter = Reporter(self.transport, store.tallies, self.nodes, settings.report_interval)
         self.remote = RemoteEvaluator(self.transport, lambda: self.nodes.current, settings.remote_timeout)
         self._following = self._supervised("follower", self.follower.step, self.follower.fail)
@@ -76,7 +78,7 @@ class Session:
         except NodeError as error:
             log.warning("dropped the last reports: %s", error)
         self.follower.stop()
-        self.follower.say_goodbye()
+        self.follower.say_goodbye(self.follower.id)
         self.transport.close()
         if self._following.is_alive() and not self.is_in_listener:
             # The follower writes the cache when its stream ends.
