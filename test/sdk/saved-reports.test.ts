@@ -4,7 +4,7 @@ import { FlagsClient, type RulesetCache } from '../../src/sdk/index.ts'
 import { diskCache } from '../../src/sdk/node.ts'
 import { RemoteFlagsClient } from '../../src/sdk/remote.ts'
 import { temporaryFolder } from '../cli/temporary-folder.ts'
-import { rulesetOf, scriptedNode, streamOf } from './scripted-node.ts'
+import { isGoodbye, rulesetOf, scriptedNode, streamOf } from './scripted-node.ts'
 import { until } from './testbed.ts'
 
 const urls = ['http://node']
@@ -35,6 +35,7 @@ function startNetwork() {
     fetch: (async (url, request) => {
       if (network.isDown) throw new TypeError('fetch failed')
       if (String(url).includes('/ofrep/')) return new Response('{"flags":[],"metadata":{}}')
+      if (isGoodbye(request)) return new Response('{}')
       if (request?.method !== 'POST') return node.fetch(url, request)
       network.received.push(JSON.parse(String(request.body)))
       return new Response('{}', { status: 202 })
@@ -116,4 +117,22 @@ test('a client that replaces the saved events of another one in the same file em
   errors.length = 0
   await (await start(file)).close()
   expect(errors).toEqual([])
+})
+
+test('saving events offline does not make an unverified cache look verified', async () => {
+  const [network, cache] = [startNetwork(), memoryCache()]
+  cache.text = JSON.stringify({
+    format: 1,
+    root: 'a',
+    namespace: 'default',
+    environment: 'default',
+    flags: [],
+    segments: [],
+  })
+  for (const event of ['open', 'purchase']) {
+    const client = await FlagsClient.connect({ urls, cache, apiKey: 'key', fetch: network.fetch })
+    expect(client.status.warning?.message, event).toContain('may belong to another API key')
+    client.track(event, user)
+    await client.close()
+  }
 })

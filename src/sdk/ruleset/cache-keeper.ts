@@ -13,11 +13,16 @@ export interface CacheDeps {
   readonly cache: RulesetCache
   /** Identifies the environment to which the content and the reports belong. */
   readonly owner: number
+  /** Set if the options name the environment. Unlike `owner`, it survives a key rotation. */
+  readonly namedScope: string | undefined
+  /** True if the API key can select the environment or the namespace. */
+  readonly dependsOnKey: boolean
   /** undefined if reports are disabled. */
   readonly reporter: Reporter | undefined
   /** Returns the content to save, or undefined if no node has sent any. */
   readonly content: () => SavedContent | undefined
   readonly onFailure: (issue: string) => void
+  readonly onWarning: (message: string) => void
 }
 
 /**
@@ -26,6 +31,8 @@ export interface CacheDeps {
  */
 export class CacheKeeper {
   readonly #deps: CacheDeps
+  /** Loaded content keeps its original owner until a node sends a change. */
+  #owner: number | undefined
   #hasSavedReports = false
   #isClosed = false
   #timer: ReturnType<typeof setTimeout> | undefined
@@ -33,21 +40,27 @@ export class CacheKeeper {
 
   constructor(deps: CacheDeps) {
     this.#deps = deps
+    this.#owner = deps.owner
   }
 
   /** Passes the saved content to `use`, and the saved reports to the reporter. */
   async load(use: (content: SavedContent) => unknown): Promise<void> {
-    const { cache, owner, reporter } = this.#deps
+    const { cache, owner, namedScope, dependsOnKey, reporter } = this.#deps
     try {
       // Caches from earlier releases have no owner.
-      const { reports, owner: writer = owner, ...content } = JSON.parse((await cache.load()) ?? '{}')
-      if (writer !== owner) throw new Error('it was written for another environment, namespace or API key')
+      const { reports, owner: writer, namedScope: savedScope, ...content } = JSON.parse((await cache.load()) ?? '{}')
+      const isSameScope = !!namedScope && namedScope === savedScope
+      if ((writer ?? owner) !== owner && !isSameScope)
+        throw new Error('it was written for another environment, namespace or API key')
       // Nodes know the reports by name, and count each once.
       for (const [index, outbox] of reporter?.outboxes.entries() ?? [])
         outbox.reports.unshift(...(reports?.[index] ?? []))
       this.#hasSavedReports = reports !== undefined
       if (Object.keys(content).length === 0) return
       await use(content)
+      this.#owner = writer
+      if (dependsOnKey && writer !== owner)
+        this.#deps.onWarning("Using a cache that may belong to another API key's environment or namespace.")
     } catch (error) {
       this.#fail(error)
     }
@@ -55,12 +68,17 @@ export class CacheKeeper {
 
   /** Call it after each change of the content. */
   changed(): void {
+    this.#owner = this.#deps.owner
+    this.#saveSoon()
+  }
+
+  #saveSoon(): void {
     if (!this.#isClosed) this.#timer ??= setTimeout(() => this.#save(), saveAfterMs)
   }
 
   /** Call it after each attempt to send reports. Without any to save or to remove, it does nothing. */
   reported(): void {
-    if (this.#hasSavedReports || this.#deps.reporter?.isWaiting) this.changed()
+    if (this.#hasSavedReports || this.#deps.reporter?.isWaiting) this.#saveSoon()
   }
 
   /**
@@ -79,10 +97,10 @@ export class CacheKeeper {
   #save(): void {
     clearTimeout(this.#timer)
     this.#timer = undefined
-    const { cache, owner, reporter, content } = this.#deps
+    const { cache, namedScope, reporter, content } = this.#deps
     const reports = reporter?.isWaiting ? reporter.outboxes.map((outbox) => outbox.fill(reportsMax)) : undefined
     this.#hasSavedReports = reports !== undefined
-    const text = JSON.stringify({ ...content(), owner, reports })
+    const text = JSON.stringify({ ...content(), owner: this.#owner, namedScope, reports })
     this.#saving = this.#saving.then(() => cache.save(text)).catch((error) => this.#fail(error))
   }
 

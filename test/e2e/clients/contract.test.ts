@@ -177,6 +177,25 @@ describe('a client', () => {
     await group.expectNow(flag('pay'), { value: false })
   })
 
+  test('holds up a receipt while a proxy turns it away, but not after it closes', async () => {
+    const { balancer, send, run, client } = await startBalanced({ count: 2 })
+    const group = await ClientGroup.start(client)
+    await group.expectSoon(flag('pay'), { value: true })
+    const countClients = async () => (await send('GET', '/flags/pay/reach')).clients
+    await expect.poll(countClients).toMatchObject({ total: group.clients, confirmed: group.clients })
+    balancer.intercepts = (_request, response) => !!response.writeHead(429, { 'retry-after': '86400' }).end()
+    balancer.closeConnections()
+    await group.expectSoon(status, { state: 'stale' })
+    const { code, out, err } = await run('off', 'pay', '--wait', '--timeout', '2s')
+    expect([code, out + err]).toEqual([1, expect.stringContaining(`0 of ${group.clients} `)])
+    await group.expectNow(flag('pay'), { value: true })
+
+    balancer.intercepts = () => false
+    await group.each(route('/close'))
+    // gunicorn's master keeps its own client.
+    expect(await countClients()).toMatchObject({ total: group.clients - group.services.length })
+  })
+
   test('starts from its cache without a node, and replaces a damaged cache', async () => {
     const { mesh, send, client } = await startBalanced()
     const cache = join(makeDirectory(), 'flags')
@@ -295,6 +314,8 @@ describe('a client', () => {
     await send('PUT', '/flags/menu', computedPlan('pro'))
     const all = [
       { jsonLogic: { and: [{ '==': [{ var: 'plan' }, 'pro'] }, { '>': [{ var: 'account.seats' }, 5] }] } },
+      { jsonLogic: { '==': [{ var: 'banned' }, null] } },
+      ...['tier', 'account.tier'].map((path) => ({ jsonLogic: { '==': [{ var: [path, 'basic'] }, 'basic'] } })),
       { attribute: 'plan', op: 'goff:eq', values: ['PRO'] },
       ...['flagd:in', 'unleash:IN', 'launchdarkly:in'].map((op) => ({ attribute: 'plan', op, values: ['pro'] })),
       { attribute: 'name', op: 'matches', values: ['^\\p{Cyrillic}+$'] },
@@ -313,7 +334,10 @@ describe('a client', () => {
     balancer.intercepts = () => false
     await group.expectNow(flag('menu', { plan: 'pro', ...ann }), { value: true })
     await mesh.node(0).end('SIGKILL')
-    await group.expectNow(flag('imported', { plan: 'pro', account: { seats: 6 }, name: 'Аня' }), { value: true })
+    const matching = { plan: 'pro', account: { seats: 6 }, name: 'Аня' }
+    await group.expectNow(flag('imported', matching), { value: true })
+    for (const other of [{ banned: 'yes' }, { tier: 'gold' }, { tier: null }, { account: { seats: 6, tier: null } }])
+      await group.expectNow(flag('imported', { ...matching, ...other }), { value: false })
     await group.expectNow(flag('imported'), { value: false })
   })
 
@@ -331,6 +355,27 @@ describe('a client', () => {
     balancer.refuses = () => true
     const other = await ClientGroup.start({ ...client, cache, serverless: true })
     await other.expectNow(flag('pay'), { errorCode: 'PROVIDER_NOT_READY' })
+  })
+
+  test.for([
+    ['after a key rotation, if it names its environment', 'production', []],
+    ['from a release that did not record the key', undefined, ['owner', 'keyDigest']],
+  ] as const)('starts from a cache %s, with a warning', async ([, environment, unrecorded]) => {
+    const { mesh, client } = await startBalanced()
+    const options = { ...client, environment, cache: join(makeDirectory(), 'flags') }
+    const first = await ClientGroup.start(options)
+    const read = ({ language }: ClientService) => readFileSync(`${options.cache}.${language}`, 'utf8')
+    await first.expectSoon(read, expect.stringContaining('pay'))
+    await first.each(({ stop }) => stop())
+    await mesh.node(0).end('SIGKILL')
+    for (const service of first.services) {
+      const saved = JSON.parse(read(service))
+      for (const name of unrecorded) delete saved[name]
+      writeFileSync(`${options.cache}.${service.language}`, JSON.stringify(saved))
+    }
+    const second = await ClientGroup.start({ ...options, apiKey: 'rotated' })
+    await second.expectNow(flag('pay'), { value: true })
+    await second.expectSoon(({ log }) => log(), expect.stringContaining('may belong to another API key'))
   })
 
   test('in a function that is frozen between calls is current, reports, and survives the loss of nodes', async () => {
