@@ -8,6 +8,7 @@ import { secretOf } from './access/guard.ts'
 import { addWarning } from './add-warning.ts'
 import type { NodeView } from './ports.ts'
 import { checkReady } from './routes/health.ts'
+import { isForwarded } from './transport/client-addresses.ts'
 import { type HttpSettings, isBehindWorkers } from './transport/limits.ts'
 import type { App } from './types.ts'
 
@@ -68,7 +69,7 @@ export function mustUseOtherNode(request: FastifyRequest, deps: BehindDeps): boo
   if (reason === 'starting') return true
   if (reason === 'empty') {
     if (copiesFlags(request)) return true
-    if (node.notReady() !== null && isForwarded(request.headers, settings)) return true
+    if (node.notReady() !== null && isForwarded(request.headers, isBehindWorkers(settings))) return true
   }
   return node.isYielding() && (reason !== null || canWrite(request)) && isFromBalancer(request.headers, deps)
 }
@@ -105,14 +106,9 @@ function needsCurrentData({ method, url, config }: Pick<RouteOptions, 'method' |
   return method !== 'OPTIONS' && !isStatic && !aboutNode.test(url)
 }
 
-function isForwarded(headers: IncomingHttpHeaders, settings: HttpSettings): boolean {
-  const hops = headers['x-forwarded-for']?.toString().split(',').length ?? 0
-  return hops > (isBehindWorkers(settings) ? 1 : 0) || headers.forwarded !== undefined
-}
-
 /** Only the balancer that the node has asked is known to have a better node. */
 function isFromBalancer(headers: IncomingHttpHeaders, { node, settings }: BehindDeps): boolean {
-  if (node.isHostRewritten() && isForwarded(headers, settings)) return true
+  if (node.isHostRewritten() && isForwarded(headers, isBehindWorkers(settings))) return true
   return [settings.balancerUrl, settings.publicUrl].some((url) => hasHostOf(headers, url ?? ''))
 }
 

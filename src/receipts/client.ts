@@ -31,6 +31,7 @@ export interface ClientIdentity {
   readonly id: string
   /** True if the client tells a node when it closes, so silence means that it may still be serving flags. */
   readonly saysGoodbye?: boolean
+  readonly isProxied?: boolean
 }
 
 /** What the node keeps of a poll. Plain data, so that worker threads can pass it on. */

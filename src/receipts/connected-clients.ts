@@ -93,7 +93,7 @@ export class ConnectedClients {
     return () => {
       if (!this.#streams.delete(stream.id)) return
       const keptMs = this.#returnsLate(stream, program) ? reconnectLateMs : reconnectMs
-      if (id) this.#identified.closed(id, stream, identity?.saysGoodbye ? vanishedMs : keptMs)
+      if (id) this.#identified.closed(id, stream, identity && canBeTurnedAway(identity) ? vanishedMs : keptMs)
       else this.#keepClosed(stream, program, keptMs)
       this.#settle(stream)
       streams.close(stream)
@@ -131,7 +131,7 @@ export class ConnectedClients {
   polled(poll: Poll): void {
     if (poll.identity) {
       const id = digestIdentity(poll.identity, pollerOf(poll.description, poll.program))
-      this.#identified.polled(id, poll, poll.identity.saysGoodbye ? vanishedMs : 0)
+      this.#identified.polled(id, poll, canBeTurnedAway(poll.identity) ? vanishedMs : 0)
       return
     }
     const id = digestOf(poll.id)
@@ -309,6 +309,11 @@ export class ConnectedClients {
     this.#allAnswered.resolve()
     this.#allAnswered = Promise.withResolvers()
   }
+}
+
+/** Without a proxy, a client that does not reconnect has exited, and must not fail `--wait` after each deployment. */
+function canBeTurnedAway({ saysGoodbye = false, isProxied = false }: ClientIdentity): boolean {
+  return saysGoodbye && isProxied
 }
 
 /** A goodbye can arrive from another address, so it names only the id. Other clients keep the digest of earlier nodes. */

@@ -9,7 +9,7 @@ afterEach(() => void vi.useRealTimers())
 const description = { namespace: 'n', environment: 'e', kind: 'FlagsClient', name: 'shop', address: '::1' } as const
 
 /** Two nodes, whose clients all run on one host. */
-function createNodes(saysGoodbye = true) {
+function createNodes(saysGoodbye = true, isProxied = true) {
   const createNode = (peer: 0 | 1): ConnectedClients =>
     new ConnectedClients(
       () => undefined,
@@ -23,12 +23,12 @@ function createNodes(saysGoodbye = true) {
     nodes,
     open(node: 0 | 1, id = 'a') {
       vi.advanceTimersByTime(10)
-      return nodes[node].addStream(new StreamClient(description, true), 'shop', { id, saysGoodbye })
+      return nodes[node].addStream(new StreamClient(description, true), 'shop', { id, saysGoodbye, isProxied })
     },
     poll(node: 0 | 1) {
       vi.advanceTimersByTime(10)
       const poll = { id: 'shop', program: 'shop', description, isUnchanged: false, statedIntervalMs: 5_000 }
-      nodes[node].polled({ ...poll, identity: { id: 'a', saysGoodbye }, startedMs: performance.now() })
+      nodes[node].polled({ ...poll, identity: { id: 'a', saysGoodbye, isProxied }, startedMs: performance.now() })
     },
     async listAfter(ms: number) {
       vi.advanceTimersByTime(ms)
@@ -83,8 +83,11 @@ describe.each([0, 1] as const)('after contact with node 0, at node %i', (node) =
     expect(await listAfter(10_000)).toHaveLength(1)
   })
 
-  test('a closed browser tab counts for only three seconds', async () => {
-    const { open, poll, listAfter } = createNodes(false)
+  test.each([
+    ['closed browser tab', false, true],
+    ['killed process without a proxy', true, false],
+  ])('a %s counts for only three seconds', async (_, saysGoodbye, isProxied) => {
+    const { open, poll, listAfter } = createNodes(saysGoodbye, isProxied)
     poll(0)
     open(node)()
     expect(await listAfter(0)).toHaveLength(1)

@@ -8,6 +8,7 @@ import type { ConnectedClients } from '../../receipts/connected-clients.ts'
 import { StreamClient } from '../../receipts/stream-client.ts'
 import type { Caller } from '../access/authenticator.ts'
 import { scopeOfRequest } from '../access/scope.ts'
+import { isForwarded } from '../transport/client-addresses.ts'
 import { onClose } from '../transport/on-close.ts'
 import type { App } from '../types.ts'
 
@@ -55,7 +56,9 @@ export function noteStream(
   { kind, canAnswer }: { readonly kind: ClientKind; readonly canAnswer: boolean },
 ): StreamClient {
   const stream = new StreamClient(describe(contactOf(request), kind), canAnswer)
-  onClose(raw, clients.addStream(stream, programOf(request), readIdentity(request.headers)))
+  // Workers connect over a Unix socket, which has no address.
+  const isFromWorker = request.socket.remoteAddress === undefined
+  onClose(raw, clients.addStream(stream, programOf(request), readIdentity(request.headers, isFromWorker)))
   return stream
 }
 
@@ -128,9 +131,12 @@ function programOf({ headers, ip, caller }: Pick<Contact, 'headers' | 'ip' | 'ca
 }
 
 /** Our clients send their id in `Accept`, because a new header would fail the CORS checks of earlier nodes. */
-function readIdentity({ accept = '' }: IncomingHttpHeaders): ClientIdentity | undefined {
+function readIdentity(headers: IncomingHttpHeaders, isFromWorker = false): ClientIdentity | undefined {
+  const { accept = '' } = headers
   const [, id] = /;client=([\w.-]{1,64})/.exec(accept) ?? []
-  return id ? { id, saysGoodbye: accept.includes(';goodbye=true') } : undefined
+  return id
+    ? { id, saysGoodbye: accept.includes(';goodbye=true'), isProxied: isForwarded(headers, isFromWorker) }
+    : undefined
 }
 
 function generatedIdIn(headers: IncomingHttpHeaders): string | undefined {

@@ -110,3 +110,9 @@ function withoutMapping(address: string): string {
 function familyOf(address: string): 'ipv4' | 'ipv6' {
   return address.includes(':') ? 'ipv6' : 'ipv4'
 }
+
+/** True if a request came through a proxy. Our own workers add a hop, which does not count. */
+export function isForwarded(headers: IncomingHttpHeaders, isFromWorker: boolean): boolean {
+  const hops = headers['x-forwarded-for']?.toString().split(',').length ?? 0
+  return hops > (isFromWorker ? 1 : 0) || headers.forwarded !== undefined
+}

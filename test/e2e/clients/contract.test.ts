@@ -179,6 +179,10 @@ describe('a client', () => {
 
   test('holds up a receipt while a proxy turns it away, but not after it closes', async () => {
     const { balancer, send, run, client } = await startBalanced({ count: 2 })
+    balancer.intercepts = ({ headers }) => {
+      headers.forwarded = 'for=127.0.0.1'
+      return false
+    }
     const group = await ClientGroup.start(client)
     await group.expectSoon(flag('pay'), { value: true })
     const countClients = async () => (await send('GET', '/flags/pay/reach')).clients
