@@ -36,8 +36,8 @@ async function protectEarlier(file: string, newPath: string, warn: (message: str
   // Reading a pipe would block.
   if (!(await stat(file).catch(() => undefined))?.isFile()) return
   const earlier = await yieldEvery(verifyBackup(file)).catch(() => undefined)
-  if (!earlier?.rulesetBytes || supersedes(later, earlier)) return
-  if (later.rulesetBytes === 0)
+  if (!earlier || supersedes(later, earlier)) return
+  if (later.rulesetBytes === 0 && earlier.rulesetBytes > 0)
     throw new Error('it has flags, and this cluster has none: restore it, or choose another file name')
   const copy = `${file}.${earlier.id}`
   await copyFile(file, copy)
