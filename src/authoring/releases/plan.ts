@@ -71,7 +71,7 @@ export function areGrowing(steps: readonly number[]): boolean {
   return steps.every((step, index) => step > (steps[index - 1] ?? -1))
 }
 
-export function hasSameSteps(one: Release, other: Release): boolean {
+function hasSameSteps(one: Release, other: Release): boolean {
   return one.variation === other.variation && sameJson(one.percentages, other.percentages)
 }
 

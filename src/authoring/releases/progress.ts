@@ -36,6 +36,7 @@ export function keepProgress(
     if (isSameRollout(sent, current) && !current.release?.suspendedAt && !sent.release?.suspendedAt) return current
     if (current.release && sameJson(sent, atTime(current, nowMs))) return current
     if (restarts && !hasStepsLeft(current, 0)) return sent
+    if (isOtherAttempt(sent, current) && skipsSteps(sent, current, nowMs)) return current
     const release = findRelease(current)
     // A file from 0.5.0 has only the schedule, which `followsPlan` compares with the stored plan.
     const plan = findRelease(sent) ?? (release && withoutClock(release))
@@ -55,6 +56,24 @@ export function keepProgress(
       release: current.release,
     })
   })
+}
+
+/** True if `sent` has the progress of a release that got further than the unfinished one in `current`. */
+export function skipsSteps(sent: Rollout, current: Rollout, nowMs: number): boolean {
+  const [other, release] = [findRelease(sent), findRelease(current)]
+  if (!other || other.variation !== release?.variation) return false
+  const sentShare = percentageOf(sent.weights, release.variation)
+  const share = percentageOf(atTime(current, nowMs).weights, release.variation)
+  // A first step is part of a plan, and a percentage between steps was set by a person.
+  return (
+    sentShare > share && other.percentages.indexOf(sentShare) > 0 && release.percentages.slice(0, -1).includes(share)
+  )
+}
+
+/** Waiting steps have no dates to tell attempts apart, but one that has ended has moved its plan to `release`. */
+export function isOtherAttempt(sent: Rollout, current: Rollout): boolean {
+  const isEnded = sent.release !== undefined && !sent.release.dates && !sent.waitingSteps
+  return !isSamePlan(findRelease(sent), findRelease(current)) || (isEnded && current.waitingSteps !== undefined)
 }
 
 function isSameRollout(one: Rollout, other: Rollout): boolean {

@@ -2,7 +2,7 @@ import { listFlagEnvironments } from '../../evaluation/model/effective-settings.
 import type { FlagDefinition } from '../../evaluation/model/model.ts'
 import { rolloutIn } from '../../evaluation/model/served.ts'
 import { sameJson } from '../../evaluation/model/values/same-json.ts'
-import { keepProgress } from '../releases/progress.ts'
+import { isOtherAttempt, keepProgress } from '../releases/progress.ts'
 import type { Warning } from './warning.ts'
 
 /** Returns a warning if `keepProgress` replaces weights that someone may have edited in a file. */
@@ -16,6 +16,12 @@ export function learnedWeightsWarnings(flag: FlagDefinition, stored: FlagDefinit
   const warn = (message: string): readonly Warning[] => [{ code: 'WEIGHTS_LEARNED', path: '', message }]
   if (replaced.some(({ bandit }) => bandit))
     return warn('keeps the weights that its bandit has learned, because a file only sets the starting weights')
+  const isFromOtherAttempt = (name: string) => {
+    const [sent, current] = [rolloutIn(flag, name), rolloutIn(kept, name)]
+    return sent && current && isOtherAttempt(sent, current) && replaced.includes(sent)
+  }
+  if (listFlagEnvironments(flag).some(isFromOtherAttempt))
+    return warn('keeps its current release, because the file has the progress of another one. Export it again')
   return replaced.some(({ waitingSteps }) => waitingSteps)
     ? warn('keeps the progress of its release. To set a percentage in the file, remove waitingSteps')
     : []

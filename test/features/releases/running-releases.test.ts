@@ -351,15 +351,21 @@ test.each(['rollback', 'import'])(
   },
 )
 
-test.each(['', ' --min-users 1'])(
-  'an earlier attempt of "release%s" does not advance a resumed one',
+const attempts = ['', ' --min-users 1'].flatMap((option) =>
+  ['', ' --every 5m', ' --steps 25 30 100'].flatMap((change) =>
+    [1, 2].map((steps) => [option, steps, change] as const),
+  ),
+)
+
+test.each(attempts)(
+  'an attempt of "release%s" that took %i steps does not advance "--resume%s"',
   heavy,
-  async (option) => {
+  async (option, steps, change) => {
     const { run, get, post, after } = await company()
-    for (const line of [release + option, 'release pay --next -e production']) await run(line)
-    expect(await after(1)).toBe('On for 50%')
+    for (const line of [release + option, ...Array(steps).fill('release pay --next -e production')]) await run(line)
+    expect(await after(1)).toBe(steps === 1 ? 'On for 50%' : 'On for everyone')
     const [{ version }, file] = [await get('/flags/pay'), await get('/export')]
-    for (const line of ['off pay --hold', 'release pay --resume']) await run(`${line} -e production`)
+    for (const line of ['off pay --hold', `release pay --resume${change}`]) await run(`${line} -e production`)
     await post('/import', file)
     expect(await after(1)).toBe('On for 25%')
     await run(`rollback pay ${version}`)

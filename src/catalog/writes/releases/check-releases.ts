@@ -1,8 +1,8 @@
 import { rolloutOf } from '../../../authoring/edits/keep-hashes.ts'
 import { withSettingsIn } from '../../../authoring/edits/with-settings.ts'
 import { findBlocker } from '../../../authoring/releases/find-blocker.ts'
-import { findRelease, hasSameSteps, isSamePlan, percentageOf } from '../../../authoring/releases/plan.ts'
-import { mapRollouts } from '../../../authoring/releases/progress.ts'
+import { findRelease, isSamePlan } from '../../../authoring/releases/plan.ts'
+import { mapRollouts, skipsSteps } from '../../../authoring/releases/progress.ts'
 import { atTime, isSuspended, resume, suspend } from '../../../authoring/releases/states.ts'
 import { wallMsOf } from '../../../base/register.ts'
 import { isOnAt } from '../../../evaluation/compile/time/schedule.ts'
@@ -68,7 +68,7 @@ function settleReleases(write: PendingWrite, change: ResourceChange, requested: 
   }, after)
 }
 
-/** Returns the present progress if a rollback would move a release to a later step of the same plan. */
+/** Returns the present progress if a rollback would skip steps of a release. */
 function limitRollback(
   before: FlagDefinition,
   requested: FlagDefinition,
@@ -77,12 +77,7 @@ function limitRollback(
   nowMs: number,
 ): Rollout | undefined {
   const [current, sent] = [rolloutIn(before, environment), rolloutIn(requested, environment)]
-  const [release, earlier] = [findRelease(current), findRelease(sent)]
-  if (!current || !sent || !release || !earlier || !hasSameSteps(release, earlier)) return undefined
-  const share = (rollout: Rollout, atMs: number) => percentageOf(atTime(rollout, atMs).weights, release.variation)
-  // Any other percentage was set by a person, and a rollback is how they take it back.
-  const isAtStep = release.percentages.includes(share(current, nowMs))
-  return isAtStep && share(sent, wallMsOf(version)) > share(current, nowMs) ? current : undefined
+  return current && sent && skipsSteps(atTime(sent, wallMsOf(version)), current, nowMs) ? current : undefined
 }
 
 /** Returns the edited rollout with the plan that still applies to it. */
