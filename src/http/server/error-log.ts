@@ -14,6 +14,7 @@ export type ErrorLog = (error: unknown, known: FlagsError, request: FastifyReque
 export function createErrorLog(logger: Logger): ErrorLog {
   const states = new Map<string, { toldMs: number; untold: number }>()
   return (error, known, request) => {
+    if (isAbandoned(error, request)) return
     const { id: reqId, method } = request
     const route = request.routeOptions.url
     if (known.code === 'INTERNAL') {
@@ -44,4 +45,9 @@ export function createErrorLog(logger: Logger): ErrorLog {
     state.toldMs = nowMs
     state.untold = 0
   }
+}
+
+/** True if a streamed response failed only because the client had disconnected. */
+function isAbandoned(error: unknown, request: FastifyRequest): boolean {
+  return (error as NodeJS.ErrnoException).code === 'ERR_STREAM_PREMATURE_CLOSE' && request.socket.destroyed
 }
