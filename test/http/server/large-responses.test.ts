@@ -24,6 +24,7 @@ async function serve(budgetBytes: number) {
   const cuts = { unread: 0 }
   limitResponses(app as unknown as App, budget, cuts)
   app.get('/shared', async () => sharedBytes)
+  app.get('/compressed', (_, reply) => reply.header('content-encoding', 'gzip').send(sharedBytes))
   app.get('/own', async () => 'own '.repeat(4 * megabyte))
   app.get('/euro', async () => '€'.repeat(megabyte))
   app.get('/small', async () => 'small')
@@ -107,4 +108,9 @@ test('a client that reads nothing for a while is disconnected, and a slow reader
   await expect.poll(() => budget.used).toBe(0)
   await expect.poll(() => slow.socket.bytesRead).toBeGreaterThan(16 * megabyte)
   expect(idle.socket.bytesRead).toBeLessThan(16 * megabyte)
+})
+
+test('the refusal of a compressed response is readable', async () => {
+  const { url } = await serve(megabyte)
+  expect(await (await fetch(`${url}/compressed`)).json()).toMatchObject({ code: 'OVERLOADED' })
 })
