@@ -20,6 +20,8 @@ export interface SdkTranslator<Item> {
   translate(flag: Flag, scope: Scope, source: TranslationSource): Item | string
   /** Returns what SDKs receive of an item, without its segments. */
   textOf(item: Item): string
+  /** Returns the characters that SDKs receive of an item, if responses expand its text. Default: its length. */
+  measure?(item: Item): number
   /** Default: none. */
   segmentsOf?(item: Item): SegmentTexts
   /** Returns the flags without which SDKs evaluate this one incorrectly. Default: none. */

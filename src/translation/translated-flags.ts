@@ -174,7 +174,8 @@ export class TranslatedFlags<Item> {
     const text = this.#format.textOf(item)
     const texts = this.#format.segmentsOf?.(item)
     const segments = texts?.size ? Array.from(texts, ([name, { length }]) => [name, length] as const) : noSizes
-    const made = { item, own: text.length, segments, digest: digestOf(`flag ${key}`, text) }
+    const own = this.#format.measure?.(item) ?? text.length
+    const made = { item, own, segments, digest: digestOf(`flag ${key}`, text) }
     const parents = this.#format.parentsOf?.(item) ?? []
     if (parents.length > 0) this.parents.set(key, parents)
     if (hasLongLists(made)) this.#withLongLists.add(key)

@@ -23,13 +23,20 @@ import type { Packed } from '../../http/server/response-cache.ts'
 import type { RouteServices } from '../../http/services.ts'
 import type { App } from '../../http/types.ts'
 import { sendJson } from '../../http/writes/writing.ts'
+import { noSegments } from '../../translation/sdk-format.ts'
 import type { Translation } from '../../translation/translation.ts'
 import { deltaParts, featuresParts, frameSince } from './feature-events.ts'
-import { inlineUnleashFormat, unleashFormat } from './sdk-format.ts'
+import {
+  inlineUnleashFormat,
+  measureFeature,
+  type ServerFeature,
+  serializeFeature,
+  unleashFormat,
+} from './sdk-format.ts'
 
 type UnleashClientDeps = ClientServices &
   FollowDeps &
-  Pick<RouteServices, 'documents' | 'logger' | 'sdkUses' | 'translations'>
+  Pick<RouteServices, 'budgets' | 'documents' | 'logger' | 'sdkUses' | 'translations'>
 
 /** The supported version of Unleash's client specification. */
 const specification = '5.2.0'
@@ -40,6 +47,15 @@ function knowsSegments(headers: IncomingHttpHeaders): boolean {
   return major > 4 || (major === 4 && minor >= 2)
 }
 
+/** Refuses a response before it is built, if its copies of user lists would not fit into this node's memory. */
+function checkInlineSize({ items }: Translation<ServerFeature>, bytesMax: number): void {
+  const bytes = items.values().reduce((sum, feature) => sum + measureFeature(feature), 0)
+  if (bytes <= bytesMax) return
+  const [needed, allowed] = [Math.ceil(bytes / 2 ** 20), Math.floor(bytesMax / 2 ** 20)]
+  const message = `This SDK needs a copy of each segment in every flag, which takes ${needed} MB. This node can send ${allowed} MB. Update the SDK, shorten the user lists, or give the node more memory.`
+  throw new FlagsError('OVERLOADED', message, { retryAfterSeconds: 60 })
+}
+
 const config = { access: readingUnleash, client: 'Unleash SDK', undocumented: 'for the SDKs of Unleash' } as const
 
 /**
@@ -47,7 +63,7 @@ const config = { access: readingUnleash, client: 'Unleash SDK', undocumented: 'f
  * `/streaming`.
  */
 export function unleashClientRoutes(app: App, deps: UnleashClientDeps): void {
-  const { catalog, meter, documents, logger, sdkUses, translations } = deps
+  const { budgets, catalog, meter, documents, logger, sdkUses, translations } = deps
   const withSegments = translations.in(unleashFormat)
   const inline = translations.in(inlineUnleashFormat)
   const cacheFor = (headers: IncomingHttpHeaders) => (knowsSegments(headers) ? withSegments : inline)
@@ -67,8 +83,11 @@ export function unleashClientRoutes(app: App, deps: UnleashClientDeps): void {
       return async () => {
         const all = await cache.of(scope)
         if (matchesIfNoneMatch(request, weakEtagOf(all.state))) return respond(request, all, null, startedMs)
-        const name = `unleash ${url} ${all.segments.size > 0} ${scope.namespace} ${all.environment}`
-        const wanted = { name, version: all.state, parts: () => partsOf(all) }
+        // One response can take at most half of the budget.
+        if (cache === inline) checkInlineSize(all, budgets.answers.max / 2)
+        const segments = cache === inline ? noSegments : all.segments
+        const name = `unleash ${url} ${segments.size > 0} ${scope.namespace} ${all.environment}`
+        const wanted = { name, version: all.state, parts: () => partsOf({ ...all, segments }) }
         return respond(request, all, await documents.pack({ headers, caller, ip }, wanted), startedMs)
       }
     }
@@ -112,7 +131,7 @@ export function unleashClientRoutes(app: App, deps: UnleashClientDeps): void {
       const { name } = request.params
       const { items, missing } = await inline.of(scopeOfRequest(request))
       const feature = items.get(name)
-      if (feature) return sendJson(reply, feature.text)
+      if (feature) return sendJson(reply, serializeFeature(feature))
       const reason = missing.get(name)
       throw new FlagsError('FLAG_NOT_FOUND', `There is no feature "${name}"${reason ? `: ${reason}` : ''}.`)
     },

@@ -3,7 +3,7 @@ import { nodeTime } from '../../base/node-time.ts'
 import { sharedFrames } from '../../http/compat/shared-frames.ts'
 import { frameText } from '../../http/stream/sse.ts'
 import type { Translation, TranslationChanges } from '../../translation/translation.ts'
-import type { ServerFeature } from './sdk-format.ts'
+import { type ServerFeature, serializeFeature } from './sdk-format.ts'
 
 type Features = Translation<ServerFeature>
 
@@ -26,7 +26,7 @@ export function* deltaParts(all: Features): Iterable<string> {
 }
 
 function textsOf({ items }: Features): Iterable<string> {
-  return items.values().map(({ text }) => text)
+  return items.values().map(serializeFeature)
 }
 
 /** Returns an object with the properties `head`, features and segments. */

@@ -10,6 +10,8 @@ export interface ServerFeature {
   /** By id. */
   readonly segments: SegmentTexts
   readonly parents: readonly string[] | undefined
+  /** For SDKs without segments, if it needs any: the feature with its lists in place, and its size as JSON. */
+  readonly inline?: { readonly feature: ExportedFeature; readonly characters: number }
 }
 
 /** The format that Unleash's server SDKs fetch. */
@@ -26,10 +28,30 @@ export const unleashFormat: SdkFormat<ServerFeature> = {
   parentsOf: ({ parents = [] }) => parents,
 }
 
-/** The same for SDKs that do not know segments. Each feature contains a copy of its lists. */
+/**
+ * The same for SDKs that do not know segments. Each feature contains a copy of its lists, which can be many times
+ * the stored data. The translation only measures these copies, and `serializeFeature` makes them for a response.
+ */
 export const inlineUnleashFormat: SdkFormat<ServerFeature> = {
   ...unleashFormat,
-  translate: (flag, scope, source) => serverFeatureOf(exportFeature(flag, scope, source), noSegments),
+  translate(flag, scope, source) {
+    const lists = new SharedLists(source.segmentKeys)
+    const shared = serverFeatureOf(exportFeature(flag, scope, source, lists), lists.used)
+    if (typeof shared === 'string' || lists.used.size === 0) return shared
+    const feature = exportFeature(flag, scope, source) as ExportedFeature
+    return { ...shared, inline: { feature, characters: shared.text.length + lists.copiedCharacters } }
+  },
+  // The prefix gives the two formats different entity tags.
+  textOf: ({ text, inline }) => (inline ? `inline ${text}` : text),
+  measure: measureFeature,
+}
+
+export function measureFeature({ text, inline }: ServerFeature): number {
+  return inline?.characters ?? text.length
+}
+
+export function serializeFeature({ text, inline }: ServerFeature): string {
+  return inline ? JSON.stringify(inline.feature) : text
 }
 
 function serverFeatureOf(feature: ExportedFeature | string, segments: SegmentTexts): ServerFeature | string {

@@ -172,3 +172,19 @@ test('requests for the rulesets of 30 scopes wait for their turn', async () => {
   const responses = await Promise.all(Array.from({ length: 30 }, (_, i) => send('GET', `/ruleset?namespace=n${i}`)))
   expect(new Set(responses.map(({ status }) => status))).toEqual(new Set([200]))
 })
+
+test('older Unleash SDKs receive a changed list, under their own entity tag and without segments', async () => {
+  const { send } = await createTestbed()
+  const poll = (headers = {}) => send('GET', '/api/client/features', undefined, headers)
+  const flags = [flagFor('a', { segment: 's' })]
+  await send('POST', '/import', { flags, segments: [{ key: 's', included: usersOf(100) }] })
+  const { etag } = (await poll()).headers
+  expect(etag).not.toBe((await poll(newSdk)).headers.etag)
+
+  const included = usersOf(100, 1)
+  await send('PUT', '/segments/s', { included })
+  expect((await poll({ 'if-none-match': etag })).json).toMatchObject({
+    features: [{ strategies: [{ constraints: [{ values: included }] }] }],
+    segments: [],
+  })
+})

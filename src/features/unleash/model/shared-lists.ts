@@ -23,6 +23,8 @@ const texts = new WeakMap<Values, Map<string, string> | null>()
 export class SharedLists {
   /** The JSON of the segments that strategies use, by id. */
   readonly used = new Map<string, string>()
+  /** The characters that it would take to copy these segments into each strategy that uses them. */
+  copiedCharacters = 0
   readonly #segmentKeys: () => readonly string[]
   readonly #lists = new Map<UnleashConstraint, SharedList>()
 
@@ -45,6 +47,7 @@ export class SharedLists {
   replace(constraints: readonly UnleashConstraint[]): { constraints: UnleashConstraint[]; segments?: number[] } {
     const lists = new Set(constraints.flatMap((constraint) => this.#lists.get(constraint) ?? []))
     for (const { id, text } of lists) this.used.set(String(id), text)
+    for (const constraint of constraints) this.copiedCharacters += this.#lists.get(constraint)?.text.length ?? 0
     return {
       constraints: constraints.filter((constraint) => !this.#lists.has(constraint)),
       ...(lists.size > 0 && { segments: Array.from(lists, ({ id }) => id) }),
