@@ -1,6 +1,6 @@
 import type { IncomingMessage, RequestListener, ServerResponse } from 'node:http'
 import type { Socket } from 'node:net'
-import { pipelinedMax, requestsTurnMs } from '../../base/limits.ts'
+import { pipelinedMax, queuedBytesMax, requestsTurnMs } from '../../base/limits.ts'
 
 /** The requests of a connection in the current iteration of the event loop. */
 interface Pipelined extends Socket {
@@ -17,6 +17,10 @@ interface Pipelined extends Socket {
 const acceptingTurnMs = 0.1
 /** Maximum immediates for waiting requests. */
 const immediatesMax = 32
+/** Bytes of a body that Node.js can buffer before it stops reading the connection. */
+const bufferedBytesMax = 192 * 1024
+
+type Queued = readonly [socket: Socket, work: () => void, bytes: number]
 
 /** Makes the parser skip the rest of its input. */
 const stopParsing = () => 2
@@ -27,8 +31,9 @@ export interface RequestScheduler {
   /**
    * Processes a request of the connection, in this iteration or a later one. `comesInBursts` is true for a kind of
    * which thousands arrive together. These have their own queue, which takes turns with that of all other requests.
+   * `bytes` is the memory that the request holds while it waits.
    */
-  readonly take: (socket: Socket, work: () => void, comesInBursts?: boolean) => void
+  readonly take: (socket: Socket, work: () => void, comesInBursts?: boolean, bytes?: number) => void
 }
 
 /**
@@ -79,9 +84,10 @@ export function takeTurns(handler: RequestListener, onCut: () => void): RequestS
    */
   let hasAccepted = false
   let hadAccepted = false
-  const waiting = new Queue<readonly [Socket, () => void]>()
-  const burst = new Queue<readonly [Socket, () => void]>()
+  const waiting = new Queue<Queued>()
+  const burst = new Queue<Queued>()
   let isTurnOfBurst = false
+  let queuedBytes = 0
   const input = new InputTurn()
   /** Waiting requests that this iteration has processed, and immediates scheduled for the others. */
   let taken = 0
@@ -124,10 +130,23 @@ export function takeTurns(handler: RequestListener, onCut: () => void): RequestS
     if (next) taken++
     else if (!isEndSet) setEnd()
     setNext()
-    if (next && !next[0].destroyed) input.process(...next)
+    if (next) processQueued(next)
   }
 
-  function shiftInTurns(): readonly [Socket, () => void] | undefined {
+  function processQueued([socket, work, bytes]: Queued): void {
+    queuedBytes -= bytes
+    if (!socket.destroyed) input.process(socket, work)
+  }
+
+  /**
+   * Processes the oldest requests early, until the rest fits the budget. Each one is then rejected, answered or charged
+   * to its API key. Dropping requests instead would let clients without a key crowd out valid ones.
+   */
+  function processExcess(): void {
+    while (queuedBytes > queuedBytesMax) processQueued(shiftInTurns() as Queued)
+  }
+
+  function shiftInTurns(): Queued | undefined {
     isTurnOfBurst = !isTurnOfBurst
     return isTurnOfBurst ? (burst.shift() ?? waiting.shift()) : (waiting.shift() ?? burst.shift())
   }
@@ -143,10 +162,10 @@ export function takeTurns(handler: RequestListener, onCut: () => void): RequestS
       // connection closes.
       if (socket.parser) socket.parser.onIncoming = stopParsing
       socket.destroy()
-    } else take(socket, () => handler(request, response))
+    } else take(socket, () => handler(request, response), false, estimateBufferedBytes(request))
   }
 
-  function take(socket: Socket, work: () => void, comesInBursts = false): void {
+  function take(socket: Socket, work: () => void, comesInBursts = false, bytes = 0): void {
     if (!isEndSet) {
       setEnd()
       startedMs = performance.now()
@@ -156,7 +175,10 @@ export function takeTurns(handler: RequestListener, onCut: () => void): RequestS
     const queue = comesInBursts ? burst : waiting
     if (waiting.length + burst.length === 0 && !input.hasRequest && !isOver()) input.process(socket, work)
     else {
-      queue.push([socket, work])
+      queue.push([socket, work, bytes])
+      queuedBytes += bytes
+      // Runs after the parser has returned, but before Node.js reads the next connection.
+      if (queuedBytes > queuedBytesMax) process.nextTick(processExcess)
       setNext()
     }
   }
@@ -168,6 +190,11 @@ export function takeTurns(handler: RequestListener, onCut: () => void): RequestS
       hasAccepted = true
     },
   }
+}
+
+function estimateBufferedBytes({ headers }: IncomingMessage): number {
+  if (headers['transfer-encoding'] !== undefined) return bufferedBytesMax
+  return Math.min(Number(headers['content-length'] ?? 0), bufferedBytesMax)
 }
 
 /**

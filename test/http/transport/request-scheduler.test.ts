@@ -2,11 +2,11 @@ import type { IncomingMessage, ServerResponse } from 'node:http'
 import type { Socket } from 'node:net'
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import { expect, test } from 'vitest'
-import { pipelinedMax, requestsTurnMs } from '../../../src/base/limits.ts'
+import { pipelinedMax, queuedBytesMax, requestsTurnMs } from '../../../src/base/limits.ts'
 import { forEachYielding } from '../../../src/base/pauses/yield-every.ts'
 import { takeTurns } from '../../../src/http/transport/request-scheduler.ts'
 
-const requestOf = (socket: object) => ({ socket }) as IncomingMessage
+const requestOf = (socket: object) => ({ socket, headers: {} }) as IncomingMessage
 const response = {} as ServerResponse
 
 function work(ms: number): void {
@@ -42,7 +42,7 @@ test('a request is processed when all input of its turn was read, so that its bo
     () => undefined,
   )
   const socket = {} as Socket
-  const find = (url: string) => onRequest({ socket, url } as IncomingMessage, response)
+  const find = (url: string) => onRequest({ socket, url, headers: {} } as IncomingMessage, response)
   take(socket, () => {
     find('first')
     find('second')
@@ -110,4 +110,17 @@ test('a request waits neither for a burst of others nor for the end of long work
   await longWork
   await expect.poll(() => order.length).toBe(62)
   expect(order.indexOf('evaluation')).toBeLessThan(8)
+})
+
+test('the oldest requests are processed early when the queue exceeds its memory budget', async () => {
+  const taken: number[] = []
+  const { take } = takeTurns(
+    () => undefined,
+    () => undefined,
+  )
+  take({} as Socket, () => work(2 * requestsTurnMs))
+  for (const id of [1, 2, 3, 4]) take({} as Socket, () => taken.push(id), false, queuedBytesMax / 2)
+  await new Promise((resolve) => process.nextTick(resolve))
+  expect(taken).toEqual([1, 2])
+  await expect.poll(() => taken).toEqual([1, 2, 3, 4])
 })

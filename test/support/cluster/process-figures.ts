@@ -24,3 +24,8 @@ export function mainThreadMs(pid: number): number {
     return 0
   }
 }
+
+/** Returns the most resident memory that a process has ever had. Linux only. */
+export function peakResidentBytes(pid: number): number {
+  return 1024 * Number(/VmHWM:\s+(\d+)/.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1])
+}
