@@ -9,3 +9,16 @@ export function runAtOnce<Result>(steps: Steps<Result>): Result {
   const iterator = steps[Symbol.iterator]()
   for (let step = iterator.next(); ; step = iterator.next()) if (step.done) return step.value
 }
+
+/** Like `Array.map`, with one step per item. */
+export function* mapInSteps<Item, Result>(
+  items: Iterable<Item>,
+  map: (item: Item, index: number) => Result,
+): Steps<Result[]> {
+  const results: Result[] = []
+  for (const item of items) {
+    results.push(map(item, results.length))
+    yield
+  }
+  return results
+}

@@ -22,6 +22,11 @@ export async function yieldEvery<Result>(steps: Steps<Result>, turnMs = sliceMs)
   }
 }
 
+/** Ends a step of long work that awaits other things and so cannot be a generator. Pauses if its time is used up. */
+export async function endStep(): Promise<void> {
+  await yieldEvery([undefined])
+}
+
 /** Calls `act` for each item as one step. Includes the items that a set or a queue receives during a pause. */
 export function forEachYielding<Item>(
   items: Iterable<Item>,

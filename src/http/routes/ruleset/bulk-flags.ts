@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { yieldEvery } from '../../../base/pauses/yield-every.ts'
+import { endStep } from '../../../base/pauses/yield-every.ts'
 import type { Permissions } from '../../../catalog/audit-log/permissions.ts'
 import { differences } from '../../../catalog/model/document-diff.ts'
 import { type ResourceChange, withoutProvenance } from '../../../catalog/model/resource-change.ts'
@@ -70,6 +70,7 @@ export function bulkFlagsRoute(
       },
     },
     schema: { querystring: bulkQuery, body: patches },
+    // Lets evaluations pass between the phases of the request, each of which takes 2 ms for 1,000 patches.
     preValidation: endStep,
     preHandler: endStep,
     async handler({ query: { namespace, from, dryRun }, body, view }, reply) {
@@ -81,11 +82,6 @@ export function bulkFlagsRoute(
       return sendChanges(reply, { ...written, value }, warningCollector)
     },
   })
-}
-
-/** Lets evaluations pass between the phases of the request, each of which takes 2 ms for 1,000 patches. */
-async function endStep(): Promise<void> {
-  await yieldEvery([undefined])
 }
 
 /** Returns the changes for the report of a dry run, the deletions first. */
