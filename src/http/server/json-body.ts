@@ -2,7 +2,10 @@ import { isUtf8 } from 'node:buffer'
 import type { FastifyRequest, onSendHookHandler } from 'fastify'
 import type { Warning } from '../../authoring/warnings/warning.ts'
 import { FlagsError } from '../../base/errors.ts'
-import { jsonDepthMax } from '../../base/limits.ts'
+import { parseInSteps } from '../../base/json/parse-in-steps.ts'
+import { bodyBytesMax, jsonDepthMax } from '../../base/limits.ts'
+import type { Steps } from '../../base/pauses/steps.ts'
+import { yieldEvery } from '../../base/pauses/yield-every.ts'
 import { decodeText } from '../../base/text/decode-text.ts'
 import { findIllFormed, repaired } from '../../evaluation/model/values/well-formed.ts'
 import { parseDefinition, parseDigits } from '../../evaluation/model/values/whole-numbers.ts'
@@ -32,8 +35,11 @@ export function acceptJson(app: App, budget: SharedQuota): void {
     }
     const account = () => accountWith(budget, request.caller?.id ?? request.ip)
     readBody(request, payload, account, (error, bytes) => {
+      const warn = warningCollectorOf(request)
       if (error) done(error)
-      else attempt(() => (bytes?.length ? parseJson(bytes, warningCollectorOf(request)) : undefined), done)
+      else if (warn && bytes && bytes.length > bodyBytesMax)
+        yieldEvery(parseLargeDefinition(bytes, warn)).then((value) => done(null, value), done)
+      else attempt(() => (bytes?.length ? parseJson(bytes, warn) : undefined), done)
     })
   })
 }
@@ -115,6 +121,26 @@ export function parseJson(bytes: Buffer, warn?: Warn): unknown {
   if (issue)
     throw new FlagsError('MALFORMED', `The body is invalid: ${issue.path} ${issue.message}.`, { faults: [issue] })
   return value
+}
+
+/** Parsing and checking this many characters takes about a millisecond. */
+const pieceCharacters = 64 * 1024
+
+/** Like `parseJson`, with pauses. Errors and warnings name a position, so they need the body in one piece. */
+function* parseLargeDefinition(bytes: Buffer, warn: Warn): Steps<unknown> {
+  const giveUp = () => {
+    throw new SyntaxError('The piece needs an error or a warning.')
+  }
+  const parse = (piece: string, depth: number) => {
+    const value = parseDefinition(piece, giveUp)
+    return findIllFormed(value, jsonDepthMax - depth) ? giveUp() : value
+  }
+  yield
+  try {
+    return yield* parseInSteps(textOf(bytes), { parse, characters: pieceCharacters })
+  } catch {
+    return parseJson(bytes, warn)
+  }
 }
 
 /** Decodes a body. Throws MALFORMED with the name of a wrong encoding. */
