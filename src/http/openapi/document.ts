@@ -2,12 +2,15 @@ import swagger from '@fastify/swagger'
 import { fastify } from 'fastify'
 import { jsonSchemaTransform, jsonSchemaTransformObject } from 'fastify-type-provider-zod'
 import { z } from 'zod'
+import { endStep, forEachYielding } from '../../base/pauses/yield-every.ts'
 import { problem } from '../../schemas/common.ts'
 import { responses } from '../../schemas/responses.ts'
 import { noJsonSchema } from '../transport/no-json-schema.ts'
 import { exampleOf } from './examples.ts'
 import { type Operation, tags } from './operation.ts'
 import type { CollectedRoute } from './route-collector.ts'
+
+const openapi = '3.1.0'
 
 /**
  * Creates the OpenAPI 3.1 document from the validation schemas. Registers the routes on a separate Fastify instance
@@ -23,7 +26,7 @@ export async function describeApi(
   app.setSerializerCompiler(() => () => '')
   await app.register(swagger, {
     openapi: {
-      openapi: '3.1.0',
+      openapi,
       info: {
         title: 'Flags',
         version,
@@ -35,15 +38,20 @@ export async function describeApi(
       tags: tags.map((name) => ({ name })),
       ...(keyed && { components: { securitySchemes } }),
     },
-    transform: jsonSchemaTransform,
     transformObject: jsonSchemaTransformObject,
   })
-  for (const route of routes) {
+  // As the plugin's `transform`, this would convert the schemas of all routes without a pause.
+  await forEachYielding(routes, (route) => {
     const { method, url, operation } = route
-    if (operation) app.route({ method, url, schema: describe(route, operation, keyed), handler: () => undefined })
-  }
+    if (!operation) return
+    const options = { method, url, handler: () => undefined }
+    const described = { schema: describe(route, operation, keyed), url, route: options, openapiObject: { openapi } }
+    app.route({ ...options, schema: jsonSchemaTransform(described).schema })
+  })
   await app.ready()
+  await endStep()
   const document = app.swagger() as OpenApiDocument
+  await endStep()
   await app.close()
   addExamples(document, routes)
   return JSON.stringify(document)
