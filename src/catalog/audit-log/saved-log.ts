@@ -1,6 +1,6 @@
 import { parseJson } from '../../base/json/parse-json.ts'
-import type { Steps, YieldEvery } from '../../base/pauses/steps.ts'
-import { runAtOnce } from '../../base/pauses/steps.ts'
+import type { YieldEvery } from '../../base/pauses/steps.ts'
+import { mapInSteps, runAtOnce } from '../../base/pauses/steps.ts'
 import { isLogKey } from '../../base/register-keys.ts'
 import type { RegisterRecord } from '../../crdt/register.ts'
 import { noStamp } from '../../crdt/stamp.ts'
@@ -31,7 +31,7 @@ function countMark(lines: number): string {
   return lines.toString(2).replaceAll('0', ' ').replaceAll('1', '\t')
 }
 
-/** Each takes about 20 us to read. */
+/** Lines per write to the connection. */
 const linesPerPart = 100
 
 /** Returns a line for each record, in parts: the entry for readers, and its register to verify it. */
@@ -44,14 +44,10 @@ export async function* savedLines(
   const count = countMark(records.length)
   const lineOf = (record: RegisterRecord, index: number) =>
     `{${markOf(index)}${JSON.stringify({ ...read(record), ...evidenceOf(record) }).slice(1, -1)}${count}}\n`
-  function* partAt(at: number): Steps<string> {
-    yield
-    return records
-      .slice(at, at + linesPerPart)
-      .map((record, i) => lineOf(record, at + i))
-      .join('')
+  for (let at = 0; at < records.length; at += linesPerPart) {
+    const lines = mapInSteps(records.slice(at, at + linesPerPart), (record, i) => lineOf(record, at + i))
+    yield (await yieldEvery(lines)).join('')
   }
-  for (let at = 0; at < records.length; at += linesPerPart) yield await yieldEvery(partAt(at))
 }
 
 function evidenceOf({ key, stamp, value }: RegisterRecord): Evidence {

@@ -1,6 +1,8 @@
 import { z } from 'zod'
 import { confinedToMax, reportedChangesMax } from '../../../base/limits.ts'
 import { nodeTime } from '../../../base/node-time.ts'
+import { mapInSteps } from '../../../base/pauses/steps.ts'
+import { yieldEvery } from '../../../base/pauses/yield-every.ts'
 import type { LogEntry } from '../../../catalog/audit-log/log-entry.ts'
 import type { Permissions } from '../../../catalog/audit-log/permissions.ts'
 import type { Catalog } from '../../../catalog/ports.ts'
@@ -55,12 +57,12 @@ export function reportRoutes(app: App, { catalog }: { catalog: Catalog }): void 
       const asked = view.namespacesAsked(request.query.namespace) ?? ruleset.namespaces()
       const namespaces = asked.filter((name) => view.covers({ namespaces: [name], environments }))
       if (namespaces.length === 0) view.checkEnvironments(environments)
-      const differing = namespaces
-        .flatMap((namespace) => ruleset.flags(namespace))
-        .map((flag) => compare(flag, environments, nodeTime.wallMs()))
-        .filter(({ differs }) => differs.length > 0)
+      const flags = namespaces.flatMap((namespace) => ruleset.flags(namespace))
       const named = new Set(namespaces.flatMap((namespace) => [...ruleset.others(namespace).environments.keys()]))
       const missing = environments.filter((name) => name !== defaultEnvironment && !named.has(name))
+      const nowMs = nodeTime.wallMs()
+      const compared = await yieldEvery(mapInSteps(flags, (flag) => compare(flag, environments, nowMs)))
+      const differing = compared.filter(({ differs }) => differs.length > 0)
       const switched = ({ differs }: Comparison) => differs.includes('enabled')
       return {
         environments,
