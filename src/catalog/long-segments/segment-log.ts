@@ -4,7 +4,7 @@ import { partKeyOf, partKeysOf } from '../../evaluation/model/part-keys.ts'
 import type { ChangedDefinitions, LogPage, LogQuery, LogReader } from '../audit-log/change-log.ts'
 import type { LogEntry } from '../audit-log/log-entry.ts'
 import { decodeReplaced } from '../audit-log/replaced-definition.ts'
-import { wholeKeyOf, withoutParts } from '../model/segment-parts.ts'
+import { collectUsers, wholeKeyOf, withoutParts } from '../model/segment-parts.ts'
 
 /** The stored segments, including parts. */
 export interface StoredSegments {
@@ -73,7 +73,7 @@ function joinChanges(key: string, changes: readonly ChangedDefinitions[], isExpi
 }
 
 function usersIn(definitions: readonly unknown[]): Set<string> {
-  return new Set(definitions.flatMap((one) => (one as SegmentDefinition | null)?.included ?? []))
+  return collectUsers(definitions as readonly (SegmentDefinition | null)[])
 }
 
 /** Returns the first users, up to `shownCharactersMax`. */

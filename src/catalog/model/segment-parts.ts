@@ -25,7 +25,8 @@ export function needsParts(body: unknown, held: SegmentDefinition | undefined): 
   return included.length > 0 && exceedsRegister(body)
 }
 
-function exceedsRegister(body: object): boolean {
+function exceedsRegister(body: Pick<SegmentBody, 'included'>): boolean {
+  if (charactersOf(body.included) > segmentBytesMax) return true
   const text = JSON.stringify(body, digitsOf)
   return text.length * 3 > segmentBytesMax && new TextEncoder().encode(text).length > segmentBytesMax
 }
@@ -44,8 +45,15 @@ export function joinParts<S extends SegmentDefinition & Partial<Segment>>(segmen
   const keys = partKeysOf(segment)
   if (keys.length === 0) return segment
   const parts = keys.map(read).filter((part) => part !== undefined)
-  const users = new Set([segment, ...parts].flatMap(({ included = [] }) => included))
+  const users = collectUsers([segment, ...parts])
   return { ...withoutParts(segment), included: [...users], ...newestOf([segment, ...parts]) }
+}
+
+/** Returns the users that any of these segments include. `flatMap` takes several times as long for long lists. */
+export function collectUsers(segments: readonly (Pick<SegmentBody, 'included'> | null)[]): Set<string> {
+  const users = new Set<string>()
+  for (const segment of segments) for (const user of segment?.included ?? []) users.add(user)
+  return users
 }
 
 /** Returns a stored segment without the references to its parts, and so without their users. */
