@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest'
+import { runAtOnce } from '../../src/base/pauses/steps.ts'
 import { changeBy, writeAs } from '../support/write-as.ts'
 import { createTestMesh } from './testbed.ts'
 
@@ -106,7 +107,12 @@ test('an import of an export changes nothing, and replace deletes what the docum
   const { catalog, actor } = mesh.nodes[0]!
   const flags = [{ key: 'a' }, { key: 'b', tags: ['x'], environments: { qa: { enabled: false } } }]
   await catalog.importDocument({ flags, segments: [{ key: 's', included: ['u'] }] }, 'merge', ns, writeAs(actor))
-  const { value: again } = await catalog.importDocument(catalog.exportDocument(), 'merge', ns, writeAs(actor))
+  const { value: again } = await catalog.importDocument(
+    runAtOnce(catalog.exportDocument()),
+    'merge',
+    ns,
+    writeAs(actor),
+  )
   expect(again.flags).toEqual({ created: 0, updated: 0, unchanged: 2, deleted: 0 })
   expect(again.segments).toEqual({ created: 0, updated: 0, unchanged: 1, deleted: 0 })
   const { value: replaced } = await catalog.importDocument({ flags: [{ key: 'a' }] }, 'replace', ns, writeAs(actor))

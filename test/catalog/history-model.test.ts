@@ -4,6 +4,7 @@ import fc from 'fast-check'
 import { afterEach, expect, test, vi } from 'vitest'
 import { changedParts } from '../../src/authoring/edits/parts.ts'
 import { FlagsError } from '../../src/base/errors.ts'
+import { runAtOnce } from '../../src/base/pauses/steps.ts'
 import type { DraftedChange } from '../../src/catalog/ports.ts'
 import type { CompiledFlag, Ruleset } from '../../src/evaluation/ruleset/ruleset.ts'
 import { inputCount } from '../support/input-count.ts'
@@ -159,12 +160,12 @@ async function change(node: TestNode, { key, choice, ...step }: Step, { kinds, b
 
 /** A rejected change must have no effect. */
 async function attempt(node: TestNode, step: Step, from: Repertoire): Promise<void> {
-  const before = node.catalog.exportDocument()
+  const before = runAtOnce(node.catalog.exportDocument())
   try {
     await change(node, step, from)
   } catch (error) {
     if (!(error instanceof FlagsError)) throw error
-    expect(node.catalog.exportDocument()).toEqual(before)
+    expect(runAtOnce(node.catalog.exportDocument())).toEqual(before)
   }
 }
 
@@ -209,7 +210,7 @@ async function run(mesh: TestMesh, steps: readonly Step[], from: Repertoire): Pr
       }
     }
   }
-  const document = first.catalog.exportDocument()
+  const document = runAtOnce(first.catalog.exportDocument())
   const { value: again } = await first.catalog.importDocument(document, 'replace', ns, { ...first, kind: 'preview' })
   expect(again.changes).toEqual([])
   mesh.stop()

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest'
+import { runAtOnce } from '../../src/base/pauses/steps.ts'
 import { heavy } from '../support/heavy.ts'
 import { createTestMesh, type TestMesh, type TestNode } from './testbed.ts'
 
@@ -65,7 +66,7 @@ test('an edit of an invalid flag is rejected only for new errors', async () => {
 
 test('an export of an invalid flag is no change to the mesh that it comes from', async () => {
   const { first } = await withoutServed()
-  const document = first.catalog.exportDocument()
+  const document = runAtOnce(first.catalog.exportDocument())
   const { value: report } = await first.catalog.importDocument(document, 'replace', ns, first)
   expect(report.flags).toMatchObject({ updated: 0, unchanged: 1 })
 })
@@ -84,7 +85,7 @@ test('a flag whose segment another node deleted can be switched off', async () =
   await mesh.converged()
   await a.catalog.flags.patch(ns, 'f', { enabled: false }, a)
   expect(a.catalog.flags.get(ns, 'f')).toMatchObject({ enabled: false, rules })
-  const { value: report } = await a.catalog.importDocument(a.catalog.exportDocument(), 'merge', ns, a)
+  const { value: report } = await a.catalog.importDocument(runAtOnce(a.catalog.exportDocument()), 'merge', ns, a)
   expect(report.flags).toMatchObject({ updated: 0, unchanged: 1 })
 })
 

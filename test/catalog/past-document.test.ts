@@ -1,5 +1,6 @@
 import fc from 'fast-check'
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
+import { runAtOnce } from '../../src/base/pauses/steps.ts'
 import { createMemoryCatalog } from '../support/in-memory/catalog.ts'
 import { inputCount } from '../support/input-count.ts'
 import { writeAs } from '../support/write-as.ts'
@@ -28,7 +29,7 @@ test('the export of an earlier time equals the export at that time', async () =>
   await fc.assert(
     fc.asyncProperty(fc.array(step, { minLength: 1, maxLength: 12 }), async (steps) => {
       const { catalog } = createMemoryCatalog()
-      const exported = [catalog.exportDocument()]
+      const exported = [runAtOnce(catalog.exportDocument())]
       for (const { kind, key, namespace, change, size } of steps) {
         vi.setSystemTime(Date.now() + 1_000)
         const store = kind === 'flag' ? catalog.flags : catalog.segments
@@ -38,7 +39,7 @@ test('the export of an earlier time equals the export at that time', async () =>
           await catalog.importDocument({ flags: [{ key, tags: [`${size}`] }] }, 'replace', namespace, writeAs(actor))
         else if (change === 'put') await store.put(namespace, key, body, writeAs(actor))
         else if (store.get(namespace, key)) await store.remove(namespace, key, writeAs(actor))
-        exported.push(catalog.exportDocument())
+        exported.push(runAtOnce(catalog.exportDocument()))
       }
       vi.setSystemTime(Date.now() + 1_000)
       const firstMs = Date.now() - exported.length * 1_000

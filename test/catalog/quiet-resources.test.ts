@@ -5,6 +5,7 @@ import { writeAs } from '../support/write-as.ts'
 
 import fc from 'fast-check'
 import { afterEach, expect, test, vi } from 'vitest'
+import { runAtOnce } from '../../src/base/pauses/steps.ts'
 import { decodeReplaced, encodeReplaced } from '../../src/catalog/audit-log/replaced-definition.ts'
 import { rulesRetention } from '../../src/catalog/audit-log/rules-retention.ts'
 import { createMemoryCatalog } from '../support/in-memory/catalog.ts'
@@ -48,11 +49,11 @@ test.each(cases)(
       { key: 'long', included: users('a', 25_000) },
     ]
     await catalog.importDocument({ flags, segments }, 'merge', ns, options)
-    const contentOf = ({ flags, segments }: ReturnType<Catalog['exportDocument']>) => ({
+    const contentOf = ({ flags, segments }: Awaited<ReturnType<Catalog['exportAt']>>) => ({
       flags,
       segments: segments.map(({ key, included }) => [key, included?.toSorted().join()]),
     })
-    const original = contentOf(catalog.exportDocument())
+    const original = contentOf(runAtOnce(catalog.exportDocument()))
     pass(before)
     const earlierMs = Date.now() - 20 * dayMs
     const { stamp: version = '' } = await (await writes[name]!(catalog)).replication
@@ -66,7 +67,7 @@ test.each(cases)(
     }
     expect(contentOf(await catalog.exportAt(earlierMs))).toEqual(original)
     await catalog.undo({ version }, options)
-    expect(contentOf(catalog.exportDocument())).toEqual(original)
+    expect(contentOf(runAtOnce(catalog.exportDocument()))).toEqual(original)
   },
 )
 

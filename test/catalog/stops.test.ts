@@ -1,5 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { expect, test } from 'vitest'
+import { runAtOnce } from '../../src/base/pauses/steps.ts'
 import { withoutProvenance } from '../../src/catalog/model/resource-change.ts'
 import { noStamp } from '../../src/crdt/stamp.ts'
 import type { Flag } from '../../src/evaluation/model/model.ts'
@@ -129,7 +130,7 @@ test('while a stop overrides a switch, other writes of the flag leave this switc
   await patch(a, inProduction(false)).then(later)
   await patch(b, { environments: { production: { switchSchedule: [{ at: '2020-01-01T00:00:00Z', enabled: true }] } } })
   await heal()
-  const { value: again } = await a.catalog.importDocument(a.catalog.exportDocument(), 'replace', ns, {
+  const { value: again } = await a.catalog.importDocument(runAtOnce(a.catalog.exportDocument()), 'replace', ns, {
     ...a,
     kind: 'preview',
   })

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest'
+import { runAtOnce } from '../../src/base/pauses/steps.ts'
 import { adminKey, createGuardedTestbed, type GuardedTestbed } from './access-keys.ts'
 import { fuzzApp } from './fuzz-app.ts'
 
@@ -30,7 +31,7 @@ test('no request of a namespace admin reveals or changes anything in another nam
   await bed.makeKey({ name: canary, role: 'read', namespaces: ['g'] })
   const secret = await bed.makeKey({ role: 'admin', namespaces: ['f'], rateLimit: 0 })
   const others = () => [
-    bed.catalog.exportDocument(['g']),
+    runAtOnce(bed.catalog.exportDocument(['g'])),
     bed.catalog.flags.history('g', 'f'),
     bed.catalog.keys.list().filter(({ name }) => name === canary),
   ]
@@ -50,7 +51,7 @@ test('no request of an environment writer reveals another environment or changes
   }
   const secret = await bed.makeKey({ role: 'write', environments: ['f'], rateLimit: 0 })
   const others = () => {
-    const { flags, segments } = bed.catalog.exportDocument()
+    const { flags, segments } = runAtOnce(bed.catalog.exportDocument())
     return [flags.map(({ environments: { f: _, ...rest } = {}, ...flag }) => ({ ...flag, rest })), segments]
   }
   const before = others()

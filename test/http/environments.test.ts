@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest'
+import { runAtOnce } from '../../src/base/pauses/steps.ts'
 import type { Flag } from '../../src/evaluation/model/model.ts'
 import { approvalsOf } from '../features/approvals/approvals-of.ts'
 import { connect, startTestbed, until } from '../sdk/testbed.ts'
@@ -173,7 +174,7 @@ test('flags did not start off in the past of an inheriting environment', async (
   const atMs = Date.now()
   await until(() => Date.now() > atMs)
   await send('DELETE', '/environments/pr-1')
-  expect((await catalog.exportAt(atMs)).flags).toEqual(catalog.exportDocument().flags)
+  expect((await catalog.exportAt(atMs)).flags).toEqual(runAtOnce(catalog.exportDocument()).flags)
   expect((await send('GET', '/audit/verify')).json).toMatchObject({ broken: [] })
   expect((await send('GET', '/audit')).text).not.toContain('"conflict":true')
 })

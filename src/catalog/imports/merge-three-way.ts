@@ -36,7 +36,7 @@ export function* mergeThreeWay(catalog: ImportCatalog, file: Sections, request: 
     const named = [...file.flags, ...file.segments].map((body) => namespaceOf(body) ?? request.namespace)
     for (const namespace of new Set(named.length > 0 ? named : [request.namespace])) {
       request.view.checkWrite(namespace)
-      const stored = catalog.exportDocument([namespace])
+      const stored = yield* catalog.exportDocument([namespace])
       flags.push(
         ...(yield* merge.findSurvivors(
           'flag',

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest'
+import { runAtOnce } from '../../../src/base/pauses/steps.ts'
 import { compression } from '../../../src/node/compression.ts'
 import { heavy } from '../../support/heavy.ts'
 import { createMemoryCatalog } from '../../support/in-memory/catalog.ts'
@@ -16,7 +17,7 @@ async function createHistory() {
   const { catalog } = createMemoryCatalog({ compression: { ...compression, inflate } })
   const flags = Array.from({ length: 50 }, (_, i) => ({ key: `f${i}` }))
   await catalog.importDocument({ flags }, 'merge', 'default', options)
-  const [importedMs, imported] = [Date.now(), catalog.exportDocument()]
+  const [importedMs, imported] = [Date.now(), runAtOnce(catalog.exportDocument())]
   await expect.poll(() => Date.now(), { interval: 1 }).toBeGreaterThan(importedMs)
   for (let i = 0; i < changes; i++) await catalog.flags.patch('default', 'f7', { description: String(i) }, options)
   counts.decoded = 0

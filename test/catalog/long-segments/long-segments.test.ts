@@ -1,8 +1,10 @@
+import { yieldEvery } from '../../../src/base/pauses/yield-every.ts'
 import { changeBy, writeAs } from '../../support/write-as.ts'
 
 // @module-tag heavy
 
 import { expect, test } from 'vitest'
+import { runAtOnce } from '../../../src/base/pauses/steps.ts'
 import type { LogEntry } from '../../../src/catalog/audit-log/log-entry.ts'
 import { withLongSegments } from '../../../src/catalog/long-segments/long-segments.ts'
 import { hasVersion } from '../../../src/catalog/visibility/known-version.ts'
@@ -17,7 +19,11 @@ function nodes(size = 1, options: Parameters<typeof createTestMesh>[1] = {}) {
   const mesh = createTestMesh(size, options)
   return {
     mesh,
-    peers: mesh.nodes.map(({ catalog, actor }) => ({ stored: catalog, catalog: withLongSegments(catalog), actor })),
+    peers: mesh.nodes.map(({ catalog, actor }) => ({
+      stored: catalog,
+      catalog: withLongSegments(catalog, yieldEvery),
+      actor,
+    })),
   }
 }
 
@@ -28,7 +34,7 @@ test('a list of users above the size of a register is one segment for readers an
   expect(created).toBe(true)
   expect(value).toMatchObject(body)
   expect(catalog.segments.list(ns, {}).items).toEqual([value])
-  expect(catalog.exportDocument().segments).toMatchObject([body])
+  expect(runAtOnce(catalog.exportDocument()).segments).toMatchObject([body])
   expect(stored.segments.get(ns, 's')?.included).toBeUndefined()
 
   await catalog.flags.create(
@@ -168,13 +174,13 @@ test('imports an exported long list unchanged, and a shorter one over it', async
   }
   await catalog.importDocument(document, 'merge', ns, writeAs(actor))
   expect(catalog.segments.get(ns, 's')?.included).toEqual(users)
-  const [wroteMs, whole] = [Date.now(), catalog.exportDocument()]
+  const [wroteMs, whole] = [Date.now(), runAtOnce(catalog.exportDocument())]
   const { value: again } = await catalog.importDocument(whole, 'replace', ns, writeAs(actor))
   expect(again.segments).toMatchObject({ created: 0, updated: 0, deleted: 0 })
   await catalog.importDocument({ segments: [{ key: 's', included: ['b'] }] }, 'merge', ns, writeAs(actor))
   expect(catalog.segments.get(ns, 's')?.included).toEqual(['b'])
   await catalog.importDocument({ segments: [{ key: 't' }] }, 'replace', ns, writeAs(actor))
-  expect(catalog.exportDocument().segments.map(({ key }) => key)).toEqual(['t'])
+  expect(runAtOnce(catalog.exportDocument()).segments.map(({ key }) => key)).toEqual(['t'])
   expect(whole).toMatchObject(await catalog.exportAt(wroteMs))
 })
 

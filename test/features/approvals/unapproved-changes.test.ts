@@ -1,5 +1,6 @@
 import { setTimeout as delay, setImmediate } from 'node:timers/promises'
 import { expect, test, vi } from 'vitest'
+import { yieldEvery } from '../../../src/base/pauses/yield-every.ts'
 import { withLongSegments } from '../../../src/catalog/long-segments/long-segments.ts'
 import { watchMerges } from '../../../src/features/approvals/merge-watch.ts'
 import { createFreezes } from '../../../src/features/freezes/freezes.ts'
@@ -93,7 +94,7 @@ test('nodes report a segment in use that a separated node changed, but not its d
 test('nodes report a long segment by its key', async () => {
   const included = Array.from({ length: 6_000 }, (_, index) => String(index).padEnd(200, 'x'))
   const put = (node: TestNode, users: readonly string[]) =>
-    withLongSegments(node.catalog).segments.put('default', 'beta', { key: 'beta', included: users }, node)
+    withLongSegments(node.catalog, yieldEvery).segments.put('default', 'beta', { key: 'beta', included: users }, node)
   const prepare = async (node: TestNode) => {
     await put(node, included)
     await turnOn(node)

@@ -3,6 +3,7 @@
 import fc from 'fast-check'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { pageEntriesMax } from '../../../src/base/limits.ts'
+import { runAtOnce } from '../../../src/base/pauses/steps.ts'
 import { inputCount } from '../../support/input-count.ts'
 import { createNewTestbed, type Testbed } from '../testbed.ts'
 import { type Client, interleave, type Request, type Response } from './interleave.ts'
@@ -141,7 +142,7 @@ const countImported = (text: string) => new Set(text.match(/"new-\d+"/g)).size
 function* findWrongResults({ catalog, log }: Testbed, size: number, clients: Client[], responses: Response[]) {
   for (const { key, fault } of catalog.ruleset.all('default', 'default')) if (fault) yield `${key} is invalid: ${fault}`
   for (const { level, msg } of log) if (Number(level) >= 50) yield `the log has an error: ${msg}`
-  const imported = countImported(JSON.stringify(catalog.exportDocument()))
+  const imported = countImported(JSON.stringify(runAtOnce(catalog.exportDocument())))
   const expected = catalog.segments.get('default', 'testers') ? [200, size] : [422, 0]
   if (responses[0]?.status !== expected[0] || imported !== expected[1])
     yield `the import returned ${responses[0]?.status} and stored ${imported} flags`

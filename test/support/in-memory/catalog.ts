@@ -31,5 +31,5 @@ export function createMemoryCatalog(
     },
   })
   catalog.load()
-  return { catalog: withLongSegments(catalog), replica }
+  return { catalog: withLongSegments(catalog, yieldEvery), replica }
 }

@@ -1,5 +1,6 @@
 import { z } from 'zod'
 import { FlagsError } from '../../../base/errors.ts'
+import { yieldEvery } from '../../../base/pauses/yield-every.ts'
 import { withNamedAlgorithms } from '../../../catalog/model/named-algorithms.ts'
 import { overviewing } from '../../access/access.ts'
 import { requireRole } from '../../access/guard.ts'
@@ -68,8 +69,8 @@ export function exportRoute(app: App, deps: RouteServices): void {
         return reply.type('application/json; charset=utf-8').send(bytes)
       }
       warn()
-      const parts = () => {
-        const { flags, segments } = catalog.exportDocument(namespaces)
+      const parts = async () => {
+        const { flags, segments } = await yieldEvery(catalog.exportDocument(namespaces))
         // A long segment has its version and author.
         const shown = segments.map((segment) => view.authored(segment))
         return jsonParts(
