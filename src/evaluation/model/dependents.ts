@@ -1,6 +1,6 @@
 import type { InputIssue } from '../../base/errors.ts'
 import type { Steps } from '../../base/pauses/steps.ts'
-import { defaultEnvironment, settingsIn } from './effective-settings.ts'
+import { defaultEnvironment, environmentsWith, settingsIn } from './effective-settings.ts'
 import type { FlagDefinition, SegmentDefinition } from './model.ts'
 import { flagReferences, type References, reachableFrom, segmentReferences } from './references.ts'
 import { joinPath } from './values/well-formed.ts'
@@ -139,7 +139,8 @@ function issueOf(
 
 function referencesOfFlag(flag: FlagDefinition): readonly References[] {
   return remembered(flag, () => {
-    const environments = [defaultEnvironment, ...Object.keys(flag.environments ?? {})]
+    // All other environments inherit the references of `default`.
+    const environments = [defaultEnvironment, ...environmentsWith(flag, 'rules', 'prerequisites')]
     return environments.map((environment) => {
       const { targeting, pathOf } = settingsIn(flag, environment)
       return flagReferences(targeting, pathOf)
