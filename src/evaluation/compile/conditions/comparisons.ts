@@ -47,17 +47,24 @@ export function any<Actual, Value>(
 
 export function equal(values: readonly Json[], caseInsensitive: boolean): Compare {
   const wanted = scalars(values)
+  if (!caseInsensitive && wanted.every((value) => typeof value === 'string')) return equalsText(wanted)
   const one = equalsAny(wanted, caseInsensitive)
   const other = (actual: unknown) => one(actual) || anyItem(actual, one, 1)
   const [only] = wanted
-  if (caseInsensitive || !wanted.every((value) => typeof value === typeof only)) return other
-  // The most common conditions check the type once.
-  if (wanted.length === 1 && typeof only === 'string')
-    return (actual) => (typeof actual === 'string' ? actual === only : anyItem(actual, one, 1))
   if (wanted.length === 1 && typeof only === 'number')
     return (actual) => (typeof actual === 'number' ? actual === only : other(actual))
-  if (typeof only !== 'string') return other
+  return other
+}
+
+/** The most common condition. It checks the type once, and keeps at most one set to save memory. */
+function equalsText(wanted: readonly string[]): Compare {
+  const [only] = wanted
+  if (wanted.length === 1) {
+    const one = (item: unknown) => item === only
+    return (actual) => (typeof actual === 'string' ? actual === only : anyItem(actual, one, 1))
+  }
   const texts = new Set<unknown>(wanted)
+  const one = (item: unknown) => texts.has(item)
   return (actual) => (typeof actual === 'string' ? texts.has(actual) : anyItem(actual, one, 1))
 }
 
