@@ -62,7 +62,7 @@ export class FlagTally {
   readonly key: string
   /** The last client. It needs no further processing until the next flush. */
   userAgent: string | undefined
-  readonly #counts: Count[] = []
+  #counts: readonly Count[] = []
   readonly #clients = new Map<string, { isHere: boolean; toldMs: number }>()
 
   constructor({ namespace, environment, key }: CountedFlag) {
@@ -145,7 +145,8 @@ export class FlagTally {
     if (held !== undefined) return held
     const { namespace, environment, key: flag } = this
     const count = { namespace, environment, flag, variation: named, reason, total: 0, reported: 0, told: 0 }
-    this.#counts.push(count)
+    // `push` would reserve room for 16 more, and most flags have one or two.
+    this.#counts = this.#counts.concat(count)
     return count
   }
 }

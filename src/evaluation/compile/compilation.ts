@@ -1,3 +1,4 @@
+import { memoize } from '../../base/cache/memoize.ts'
 import type { InputIssue, IssueCause } from '../../base/errors.ts'
 import type { Evaluation, EvaluationContext, EvaluationErrorCode, Json } from '../model/model.ts'
 import type { Trace } from './explain/trace.ts'
@@ -165,3 +166,6 @@ export function compilePart<Part>(compilation: Compilation, path: string, compil
     throw error
   }
 }
+
+/** Returns one string for equal paths, such as `rules[0].if`. Compiled flags keep theirs for explanations. */
+export const sharedPath = memoize(1_000, (path) => path)

@@ -1,6 +1,6 @@
 import { type EffectiveSettings, settingsIn } from '../model/effective-settings.ts'
 import type { Condition, Evaluation, EvaluationContext, FlagDefinition, Prerequisite, Rule } from '../model/model.ts'
-import { type Compilation, compilePart, type Evaluator, noteReference, type Test } from './compilation.ts'
+import { type Compilation, compilePart, type Evaluator, noteReference, sharedPath, type Test } from './compilation.ts'
 import { compileHideId } from './conditions/hidden-ids.ts'
 import { type FindRules, indexRules } from './conditions/rule-index.ts'
 import { type CompiledCondition, compileSharedCondition } from './conditions/shared-conditions.ts'
@@ -166,7 +166,7 @@ function compileFallthrough(
 ): CompiledResult {
   const { fallthrough } = settings.targeting
   if (!fallthrough) return { serve: noValue('DEFAULT'), data: undefined }
-  const frame: ServeFrame = { at: settings.pathOf('fallthrough'), reason: plain ? 'STATIC' : 'DEFAULT' }
+  const frame: ServeFrame = { at: sharedPath(settings.pathOf('fallthrough')), reason: plain ? 'STATIC' : 'DEFAULT' }
   const { serve: serving, data } = compileServe(fallthrough, frame, flag, compilation)
   const nothing = noValue('DEFAULT')
   const serve: Evaluator = (context, nowMs, trace) => serving(context, nowMs, trace) ?? nothing(context, nowMs, trace)
@@ -186,7 +186,7 @@ function noValue(reason: 'DISABLED' | 'DEFAULT'): Evaluator {
 }
 
 function compileRule(rule: Rule, at: string, flag: FlagDeps, compilation: Compilation): CompiledRule {
-  const serveAt = `${at}.serve`
+  const serveAt = sharedPath(`${at}.serve`)
   const { test, shared, gate } = compileSharedCondition(rule.if, `${at}.if`, compilation)
   const covers = compileCoverage(rule.serve, serveAt, flag)
   const frame: ServeFrame = { at: serveAt, reason: 'TARGETING_MATCH', ruleId: rule.id }
@@ -194,7 +194,7 @@ function compileRule(rule: Rule, at: string, flag: FlagDeps, compilation: Compil
   const covered = (holds: Test): Test => (covers ? (...asked) => holds(...asked) && covers(...asked) : holds)
   return {
     id: rule.id,
-    at,
+    at: sharedPath(at),
     condition: covers ? undefined : rule.if,
     gate,
     test: covered(test),

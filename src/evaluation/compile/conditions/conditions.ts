@@ -8,6 +8,7 @@ import {
   faultyPart,
   noteClock,
   noteReference,
+  sharedPath,
   type Test,
 } from '../compilation.ts'
 import { library } from '../libraries.ts'
@@ -70,7 +71,7 @@ export function compileCondition(condition: Condition, at: string, compilation: 
     return faultyPart(compilation, `${at}.${kind}`, 'cannot be used within a condition on list items: move it outside')
   // TypeScript cannot infer that the function accepts this kind of condition.
   const compile = kinds[kind] as (condition: Condition, at: string, compilation: Compilation, depth: number) => Test
-  return compilePart(compilation, at, () => compile(condition, at, compilation, depth))
+  return compilePart(compilation, at, () => compile(condition, sharedPath(at), compilation, depth))
 }
 
 function compileComparison(condition: ConditionOf<'attribute'>, at: string, compilation: Compilation): Test {
