@@ -1,6 +1,6 @@
 import { setImmediate } from 'node:timers/promises'
-import { expect, test } from 'vitest'
-import { sliceMs } from '../../src/base/limits.ts'
+import { expect, onTestFinished, test, vi } from 'vitest'
+import { connectionsTurnMs, sliceMs } from '../../src/base/limits.ts'
 import { yieldEvery } from '../../src/base/pauses/yield-every.ts'
 
 test('generators take turns, so that one turn of the event loop has the slice of only one', async () => {
@@ -23,4 +23,29 @@ test('generators take turns, so that one turn of the event loop has the slice of
   expect(results).toEqual([0, 1, 2, 3])
   expect(new Set(steps.map((step) => step.turn)).size).toBe(steps.length)
   expect(new Set(steps.slice(0, 4).map(({ job }) => job)).size).toBe(4)
+})
+
+test.each([
+  ['an idle event loop does not delay long work', 0, sliceMs, 1],
+  ['requests can catch up after each slice, but cannot starve long work', 1, sliceMs, 12],
+  ['work in short slices continues in every turn', 1, connectionsTurnMs, 1],
+])('%s', async (_, requestsMs, turnMs, turnsPerSlice) => {
+  let [nowMs, turn] = [0, 0]
+  await setImmediate()
+  const clock = vi.spyOn(performance, 'now').mockImplementation(() => nowMs)
+  onTestFinished(() => clock.mockRestore())
+  const turns: number[] = []
+  function* work() {
+    while (turns.push(turn) < 4) {
+      nowMs += turnMs
+      yield
+    }
+  }
+  void yieldEvery(work(), turnMs)
+  while (turns.length < 4) {
+    turn++
+    nowMs += requestsMs
+    await setImmediate()
+  }
+  expect(turns).toEqual([0, 1, 2, 3].map((slice) => slice * turnsPerSlice))
 })

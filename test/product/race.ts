@@ -1,5 +1,5 @@
 import { setImmediate as nextTick } from 'node:timers/promises'
-import { sliceMs } from '../../src/base/limits.ts'
+import { catchUpMsMax } from '../../src/base/limits.ts'
 import type { Company } from '../support/generators/companies.ts'
 import type { Outcome } from '../support/generators/driver.ts'
 import { namespaces } from '../support/generators/names.ts'
@@ -92,7 +92,7 @@ async function prepare({ driver, wait }: World, steps: readonly Step[]): Promise
 function pauseEverywhere({ bed: { replica } }: World): Disposable {
   let nowMs = performance.now()
   performance.now = () => {
-    nowMs += sliceMs + 1
+    nowMs += catchUpMsMax + 1
     return nowMs
   }
   replica.delayWrites((finish) => setImmediate(() => setImmediate(finish)))

@@ -1,9 +1,16 @@
 import { setImmediate } from 'node:timers/promises'
-import { sliceMs } from '../limits.ts'
+import { catchUpMsMax, requestsTurnMs, sliceMs } from '../limits.ts'
 import type { Steps } from './steps.ts'
+
+/** Requests get up to this multiple of a slice's time to catch up, which leaves a quarter for long work. */
+const catchUpFactor = 3
+/** An idle turn of the event loop takes a few microseconds. One that takes this long has handled several requests. */
+const busyTurnMs = 0.1
 
 /** The time at which long work began in this turn of the event loop. Undefined if none has run yet. */
 let sliceStartMs: number | undefined
+let lastPause = { atMs: 0, workedMs: 0 }
+let isCatchingUp = false
 const waiting: (() => void)[] = []
 
 /**
@@ -13,11 +20,14 @@ const waiting: (() => void)[] = []
 export async function yieldEvery<Result>(steps: Steps<Result>, turnMs = sliceMs): Promise<Result> {
   const iterator = steps[Symbol.iterator]()
   for (;;) {
-    const endsMs = (sliceStartMs ?? startSlice()) + turnMs
+    const startMs = sliceStartMs ?? startSlice()
+    let nowMs: number
     do {
       const step = iterator.next()
       if (step.done) return step.value
-    } while (performance.now() < endsMs)
+      nowMs = performance.now()
+    } while (nowMs < startMs + turnMs)
+    lastPause = { atMs: nowMs, workedMs: nowMs - startMs }
     await new Promise<void>((resume) => waiting.push(resume))
   }
 }
@@ -44,7 +54,24 @@ function startSlice(): number {
   sliceStartMs = performance.now()
   void setImmediate().then(() => {
     sliceStartMs = undefined
-    waiting.shift()?.()
+    if (waiting.length > 0 && !isCatchingUp) void resumeAfterRequests()
   })
   return sliceStartMs
+}
+
+/**
+ * Lets the requests that arrived during a slice finish first. They get only `requestsTurnMs` per turn, so with a slice
+ * in every turn, their backlog would grow for as long as the work runs.
+ */
+async function resumeAfterRequests(): Promise<void> {
+  const deadlineMs = lastPause.atMs + Math.min(catchUpMsMax, catchUpFactor * (lastPause.workedMs - requestsTurnMs))
+  let turnStartMs = lastPause.atMs
+  isCatchingUp = true
+  for (let nowMs = performance.now(); nowMs < deadlineMs; nowMs = performance.now()) {
+    if (nowMs - turnStartMs < busyTurnMs) break
+    turnStartMs = nowMs
+    await setImmediate()
+  }
+  isCatchingUp = false
+  waiting.shift()?.()
 }

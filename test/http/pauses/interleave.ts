@@ -5,7 +5,7 @@ import type { AddressInfo } from 'node:net'
 import { text } from 'node:stream/consumers'
 import timers from 'node:timers/promises'
 import type fc from 'fast-check'
-import { sliceMs } from '../../../src/base/limits.ts'
+import { catchUpMsMax } from '../../../src/base/limits.ts'
 import type { Testbed } from '../testbed.ts'
 
 export type Request = readonly [method: string, url: string, body?: unknown, headers?: Record<string, string>]
@@ -72,13 +72,13 @@ export async function interleave(
   return responses
 }
 
-/** Ends each time slice at the next look at the clock. Returns a function that restores the globals. */
+/** Ends each time slice and catch-up at the next look at the clock. Returns a function that restores the globals. */
 function schedulePauses({ replica }: Testbed, scheduler: fc.Scheduler): () => void {
   const { setImmediate } = timers
   const pause = () => scheduler.schedule(Promise.resolve(), 'pause')
   let nowMs = performance.now()
   performance.now = () => {
-    nowMs += sliceMs + 1
+    nowMs += catchUpMsMax + 1
     return nowMs
   }
   Object.assign(timers, { setImmediate: pause })
