@@ -1,15 +1,16 @@
 import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { type Sizes, usual } from './growth/company.ts'
+import { largeCompany, type Sizes, usual } from './growth/company.ts'
 import { type Costs, measureCosts } from './growth/costs.ts'
+import { measureOperations } from './growth/operations.ts'
 import { type Machine, measureSizing, type Sized } from './growth/sizing.ts'
 import { keep, loadBefore, machine } from './support/report.ts'
 
 /**
  * Multiplies one size of the usual company at a time by ten, and compares the costs. Then runs the companies of the
  * table for sizing under their memory limits, which needs Linux and root. `node bench/growth.ts flags 512` repeats only
- * these parts, and keeps the stored results of the others.
+ * these parts, and keeps the stored results of the others. The part `operations` calls every operation of the API.
  */
 const grown = ['flags', 'environments', 'namespaces', 'segmentUsers', 'history', 'clients'] as const
 const machines: readonly Machine[] = [
@@ -27,7 +28,7 @@ interface Results {
   sizing: Record<string, Sized>
 }
 
-const parts = ['usual', ...grown, ...machines.map(nameOf)]
+const parts = ['usual', 'operations', ...grown, ...machines.map(nameOf)]
 const asked = process.argv.length > 2 ? process.argv.slice(2) : parts
 if (asked.some((part) => !parts.includes(part))) throw new Error(`The parts are ${parts.join(', ')}.`)
 const stored = join(import.meta.dirname, 'results/growth.json')
@@ -41,7 +42,8 @@ for (const part of asked) {
   const folder = mkdtempSync(join(root, 'node-'))
   const small = machines.find((one) => nameOf(one) === part)
   if (small && process.getuid?.() !== 0) throw new Error(`The part ${part} needs root for its control group.`)
-  if (small) {
+  if (part === 'operations') keep('operations', { company: largeCompany, blocked: await measureOperations(folder) })
+  else if (small) {
     sizing[part] = await measureSizing(folder, small)
     console.log(sizing[part])
   } else {
@@ -52,6 +54,8 @@ for (const part of asked) {
     console.table(costs.actions)
   }
 }
+
+if (asked.join() === 'operations') process.exit()
 
 const liveKbPerFlag = (((companies.flags?.liveMb ?? 0) - (companies.usual?.liveMb ?? 0)) * 1024) / (9 * usual.flags)
 const missed = [

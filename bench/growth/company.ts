@@ -7,6 +7,9 @@ import type { Cost, ProbedNode } from './probed-node.ts'
 export const usual = { ...usualSizes, history: 300, clients: 10 }
 export type Sizes = typeof usual
 
+/** The size at which no operation should stall evaluations. */
+export const largeCompany = { flags: 10_000, segments: 5, segmentUsers: 50_000 }
+
 /** The scope with about half of all flags. */
 export const largest: Scope = { namespace: 'team-0', environment: 'production' }
 const inLargest = new URLSearchParams({ ...largest })

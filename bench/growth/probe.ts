@@ -1,4 +1,5 @@
 import { createServer } from 'node:http'
+import { type PerformanceEntry, PerformanceObserver } from 'node:perf_hooks'
 import { isMainThread } from 'node:worker_threads'
 
 /**
@@ -9,6 +10,8 @@ export interface Probed {
   readonly cpuMs: number
   /** The longest turn since the last request. */
   readonly turnMs: number
+  /** The same without garbage collection, which is timed by the wall clock and so needs an idle machine. */
+  readonly workMs: number
   /** Only for `/collect`: the heap and the buffers after a garbage collection. */
   readonly liveBytes?: number
 }
@@ -27,15 +30,34 @@ function liveBytes(): number {
 
 if (isMainThread) {
   let [tickMs, turnMs] = [cpuMs(), 0]
+  let tickAt = performance.now()
+  const turns: { readonly from: number; readonly to: number; readonly ms: number }[] = []
+  const collections: PerformanceEntry[] = []
+  new PerformanceObserver((list) => collections.push(...list.getEntries())).observe({ entryTypes: ['gc'] })
+  const takeWorkMs = () => {
+    const pauses = collections.splice(0).map(({ startTime, duration }) => ({ startTime, duration }))
+    const withoutPauses = turns.splice(0).map(({ from, to, ms }) => {
+      const within = pauses.filter(({ startTime }) => startTime >= from && startTime < to)
+      return within.reduce((rest, { duration }) => rest - duration, ms)
+    })
+    return Math.max(0, ...withoutPauses)
+  }
   const tick = () => {
     const nowMs = cpuMs()
+    if (nowMs - tickMs > 1) turns.push({ from: tickAt, to: performance.now(), ms: nowMs - tickMs })
+    tickAt = performance.now()
     turnMs = Math.max(turnMs, nowMs - tickMs)
     tickMs = nowMs
   }
   setInterval(tick, 2).unref()
   const server = createServer(({ url }, response) => {
     tick()
-    const probed: Probed = { cpuMs: tickMs, turnMs, ...(url === '/collect' && { liveBytes: liveBytes() }) }
+    const probed: Probed = {
+      cpuMs: tickMs,
+      turnMs,
+      workMs: takeWorkMs(),
+      ...(url === '/collect' && { liveBytes: liveBytes() }),
+    }
     tickMs = cpuMs()
     turnMs = 0
     response.end(JSON.stringify(probed))

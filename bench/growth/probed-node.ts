@@ -1,10 +1,10 @@
 import { once } from 'node:events'
-import { readFileSync } from 'node:fs'
 import { get, type IncomingMessage } from 'node:http'
 import { join } from 'node:path'
 import { json } from 'node:stream/consumers'
 import { setTimeout as delay } from 'node:timers/promises'
 import { type NodeProcess, spawnMain, whenReady } from '../../test/support/cluster/launch.ts'
+import { peakResidentBytes } from '../../test/support/cluster/process-figures.ts'
 import { tenth } from '../support/report.ts'
 import type { Probed } from './probe.ts'
 
@@ -21,6 +21,8 @@ interface StartOptions {
   readonly servesFlagd?: boolean
   /** A command that runs the node, such as in a control group. */
   readonly within?: readonly string[]
+  /** True to leave the first administrative request to the caller. */
+  readonly isCold?: boolean
 }
 
 /** A single node with keys, whose main thread `probe.ts` measures. */
@@ -34,7 +36,10 @@ export class ProbedNode {
   }
 
   /** Starts a node with the data in this folder, and waits until it has compiled its flags. */
-  static async start(folder: string, { servesFlagd = false, within = [] }: StartOptions = {}): Promise<ProbedNode> {
+  static async start(
+    folder: string,
+    { servesFlagd = false, within = [], isCold }: StartOptions = {},
+  ): Promise<ProbedNode> {
     const socketPath = join(folder, `probe-${performance.now()}`)
     const alone = ['--port', '0', '--mesh-port', '0', '--multicast', 'off', '--data-dir', join(folder, 'data')]
     const child = spawnMain([...alone, ...(servesFlagd ? ['--flagd-port', '0'] : [])], {
@@ -47,7 +52,7 @@ export class ProbedNode {
     child.once('exit', () => process.off('exit', kill))
     const node = new ProbedNode(await whenReady(child), socketPath)
     // The first request for a rare route creates all routes, which does not depend on the company.
-    await node.send('GET', '/whoami')
+    if (!isCold) await node.send('GET', '/whoami')
     await node.rest()
     return node
   }
@@ -82,6 +87,20 @@ export class ProbedNode {
     return { cpuMs: tenth(cpuMs - before.cpuMs), turnMs: tenth(turnMs), ...(typeof bytes === 'number' && { bytes }) }
   }
 
+  /** Returns the longest turn, without garbage collection, of an action and of the work that it leaves behind. */
+  async blockedBy(act: () => Promise<unknown>): Promise<number> {
+    await this.#probe('/')
+    await act()
+    let last = await this.#probe('/')
+    for (let longestMs = last.workMs; ; ) {
+      await delay(50)
+      const probed = await this.#probe('/')
+      longestMs = Math.max(longestMs, probed.workMs)
+      if (probed.cpuMs - last.cpuMs < 5) return tenth(longestMs)
+      last = probed
+    }
+  }
+
   /** Waits until the node has finished its work in the background. */
   async rest(): Promise<void> {
     while ((await this.costOf(() => delay(200))).cpuMs > 15);
@@ -93,9 +112,7 @@ export class ProbedNode {
 
   /** Returns the most resident memory that the process has had. */
   peakMb(): number {
-    return Math.round(
-      Number(/VmHWM:\s+(\d+)/.exec(readFileSync(`/proc/${this.process.pid}/status`, 'utf8'))?.[1]) / 1024,
-    )
+    return Math.round(peakResidentBytes(this.process.pid) / 2 ** 20)
   }
 
   async #probe(path: string): Promise<Probed> {
