@@ -3,6 +3,7 @@ import { partsOf, pathIn, placeOf } from '../../authoring/edits/parts.ts'
 import { withSalt } from '../../authoring/edits/renamed.ts'
 import { describeFinishedPlan, keepProgress, withoutProgress } from '../../authoring/releases/progress.ts'
 import { isObject } from '../../base/is-object.ts'
+import type { Steps } from '../../base/pauses/steps.ts'
 import { defaultEnvironment } from '../../evaluation/model/effective-settings.ts'
 import type { FlagDefinition, Rollout, SegmentDefinition } from '../../evaluation/model/model.ts'
 import { sameJson } from '../../evaluation/model/values/same-json.ts'
@@ -33,8 +34,8 @@ const defaults: Readonly<Record<string, unknown>> = {
 }
 
 /** Returns the base that applying this definition leaves. */
-export function createBase({ body, definition }: FileEntry<Definition>, hasher: Hasher): Base {
-  const applied = listComparable(definition)
+export function* createBase({ body, definition }: FileEntry<Definition>, hasher: Hasher): Steps<Base> {
+  const applied = yield* listComparable(definition)
   return new Map(
     listSettings(body)
       .entries()
@@ -47,8 +48,8 @@ export function hasFileChanged(path: string, before: Base, after: Base): boolean
 }
 
 /** Returns the paths that have changed in the cluster since the last apply. */
-export function findClusterChanges(stored: Definition, base: Base, hasher: Hasher): ReadonlySet<string> {
-  const values = listComparable(stored)
+export function* findClusterChanges(stored: Definition, base: Base, hasher: Hasher): Steps<ReadonlySet<string>> {
+  const values = yield* listComparable(stored)
   const hasChanged = (path: string) => {
     const [, applied] = base.get(path) ?? []
     const value = values.get(path)
@@ -62,15 +63,15 @@ export function findClusterChanges(stored: Definition, base: Base, hasher: Hashe
 }
 
 /** Decides each setting. Without an earlier base, the file gets what it sets, as long as that removes nothing. */
-export function mergeSettings(
+export function* mergeSettings(
   { definition, stored }: { readonly definition: Definition; readonly stored: Definition },
   { before, after }: { readonly before: Base | undefined; readonly after: Base },
   hasher: Hasher,
-): MergedSettings {
+): Steps<MergedSettings> {
   const current = 'variations' in definition ? keepProgress(definition, stored as FlagDefinition) : definition
-  const [inFile, inCluster] = [listComparable(current), listComparable(stored)]
+  const [inFile, inCluster] = [yield* listComparable(current), yield* listComparable(stored)]
   const [file, cluster] = [listSettings(definition), listSettings(stored)]
-  const clusterChanges = findClusterChanges(stored, before ?? new Map(), hasher)
+  const clusterChanges = yield* findClusterChanges(stored, before ?? new Map(), hasher)
   const changed: string[] = []
   const drift: Divergence[] = []
   const conflicts: Divergence[] = []
@@ -122,16 +123,22 @@ function listSettings(definition: object): ReadonlyMap<string, unknown> {
 }
 
 /** Leaves out what is no decision: implied hashes and salts, the order of users, and the progress of a rollout. */
-function listComparable(definition: Definition): ReadonlyMap<string, unknown> {
+function* listComparable(definition: Definition): Steps<ReadonlyMap<string, unknown>> {
   const explicit = 'variations' in definition ? withSalt(withNamedAlgorithms(definition), definition.key) : definition
   const settings = new Map(listSettings(explicit))
   for (const [path, value] of settings) {
     const { environment, name } = placeOf(path)
     const hidesInherited = environment !== undefined && name in definition
-    if (typeof value === 'object' && Object.keys(value ?? {}).length === 0 && !hidesInherited) settings.delete(path)
+    const isEmpty = typeof value === 'object' && (Array.isArray(value) ? value : Object.keys(value ?? {})).length === 0
+    if (isEmpty && !hidesInherited) settings.delete(path)
     else if (name === 'fallthrough' && findRollout(value))
       settings.set(path, { rollout: withoutProgress(findRollout(value) as Rollout) })
-    else if (name === 'included' || name === 'excluded') settings.set(path, (value as string[]).toSorted())
+    else if (name === 'included' || name === 'excluded') {
+      // Sorting 50,000 users takes about 20 ms, so it gets a step of its own.
+      yield
+      settings.set(path, (value as string[]).toSorted())
+      yield
+    }
   }
   return settings
 }

@@ -81,7 +81,7 @@ class ThreeWayMerge {
     for (const entry of entries) {
       yield
       const { namespace, key } = entry.definition
-      merged[entry.index] = this.#mergeOne({ kind, namespace, key }, entry)
+      merged[entry.index] = yield* this.#mergeOne({ kind, namespace, key }, entry)
     }
     return merged
   }
@@ -100,7 +100,7 @@ class ThreeWayMerge {
         survivors.push(stored)
         continue
       }
-      const isChanged = findClusterChanges(stored, base, this.bases).size > 0
+      const isChanged = (yield* findClusterChanges(stored, base, this.bases)).size > 0
       if (isChanged && !this.#fileWins(resource, { path: '', file: 'deleted', cluster: 'changed' }))
         survivors.push(stored)
       this.bases.set(idOf(resource), undefined)
@@ -108,12 +108,11 @@ class ThreeWayMerge {
     return survivors
   }
 
-  #mergeOne(resource: Resource, entry: FileEntry<Definition>): unknown {
+  *#mergeOne(resource: Resource, entry: FileEntry<Definition>): Steps<unknown> {
     const { body, definition, stored } = entry
+    const applied = yield* createBase(entry, this.bases)
     const before = this.#takeBase(resource)
-    const after = new Map(
-      [...(before ?? [])].filter(([path]) => !this.#speaksFor(body, path)).concat([...createBase(entry, this.bases)]),
-    )
+    const after = new Map([...(before ?? [])].filter(([path]) => !this.#speaksFor(body, path)).concat([...applied]))
     this.#inFile.add(idOf(resource))
     this.bases.set(idOf(resource), after)
     if (!stored) {
@@ -125,7 +124,7 @@ class ThreeWayMerge {
       return body
     }
     this.#request.view.checkEnvironments(Object.keys(environmentsOf(body)))
-    const { changed, drift, conflicts } = mergeSettings({ definition, stored }, { before, after }, this.bases)
+    const { changed, drift, conflicts } = yield* mergeSettings({ definition, stored }, { before, after }, this.bases)
     const taken = [...changed]
     for (const divergence of [...drift, ...conflicts]) {
       if (this.#endsHold(resource, divergence)) taken.push(divergence.path)
