@@ -344,3 +344,13 @@ test('an audit entry of a long segment shows the users that a write added and re
   expect(users.slice(0, shown.length)).toEqual(shown)
   expect(JSON.stringify(shown).length).toBeGreaterThan(100_000)
 })
+
+test('an export keeps the users that a segment had when it began', async () => {
+  const { catalog, actor } = nodes().peers[0]!
+  await catalog.flags.create(ns, { key: 'a' }, writeAs(actor))
+  await catalog.segments.create(ns, { key: 's', included: users }, writeAs(actor))
+  const steps = catalog.exportDocument()
+  steps[Symbol.iterator]().next()
+  await catalog.segments.put(ns, 's', { included: ['someone-else'] }, writeAs(actor))
+  expect(runAtOnce(steps).segments).toMatchObject([{ key: 's', included: users }])
+})
