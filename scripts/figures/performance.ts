@@ -60,10 +60,14 @@ function timesNode(us: number, route: (typeof comparedRoutes)[number]): string {
 export function peersTable(): string {
   const row = (label: string, server: string) => [
     label,
-    ...comparedRoutes.map((route) => `${timesNode(rowOf(server, route).cpuUsPerRequest, route)} times`),
+    ...comparedRoutes.map((route) => {
+      const us = rowOf(server, route).cpuUsPerRequest
+      return server === 'a node' ? `${us} us` : `${us} us (${timesNode(us, route)}x)`
+    }),
   ]
   return tableOf([
-    ['Requests per CPU second, compared with', ...comparedRoutes.map((route) => routes[route])],
+    ['CPU time per request', ...comparedRoutes.map((route) => routes[route])],
+    row('Flags', 'a node'),
     ...peers.peers.map((peer) => row(nameOf(peer), peer.name)),
     row('`node:net` that sends the same bytes', 'bare node:net'),
     row('nginx that sends the same bytes', 'nginx with a file'),

@@ -17,19 +17,18 @@ const isSize = (name: string) => /^(?:bare|one|bareAll|all|plain\d+)$/.test(name
 
 /** Lists the cost of a request by its number of flags. */
 export function sizesTable(): string {
-  return tableWith(isSize)
+  const shown = Object.entries(results).filter(([name]) => isSize(name))
+  return tableOf([
+    ['Request', 'CPU time', 'Response bytes'],
+    ...shown.map(([, { label, us, bytes }]) => [label, `${us} us`, count(bytes)]),
+  ])
 }
 
-/** Lists the cost of all other requests. */
+/** Lists the cost of all requests, with the ratios that guide tuning. */
 export function shapesTable(): string {
-  return tableWith((name) => !isSize(name))
-}
-
-function tableWith(isShown: (name: string) => boolean): string {
-  const shown = Object.entries(results).filter(([name]) => isShown(name))
   return tableOf([
     ['Request', 'CPU time', 'Bytes', `Times that of ${shapes.revision}`, 'Times', 'Compared with'],
-    ...shown.map(([, { label, us, mainUs, threads, bytes, times, of = '', ofRevision }]) => [
+    ...Object.values(results).map(({ label, us, mainUs, threads, bytes, times, of = '', ofRevision }) => [
       label,
       threads > 1 ? `${us} us (main thread: ${mainUs})` : `${us} us`,
       count(bytes),

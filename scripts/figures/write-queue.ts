@@ -3,8 +3,8 @@ import { count, ms, tableOf } from './markdown.ts'
 
 export function writeRateTable(): string {
   return tableOf([
-    ['Callers', 'Writes per second', 'Version 0.5.0, without a queue'],
-    ...results.rates.map(({ callers, now, before }) => [callers, now, before].map(count)),
+    ['Callers', 'Writes per second'],
+    ...results.rates.map(({ callers, now }) => [callers, now].map(count)),
   ])
 }
 
