@@ -10,6 +10,7 @@ const programs = new Map([
   ['evaluation', 'bench/evaluation.ts'],
   ['shapes', 'bench/shapes.ts'],
   ['half-load', 'bench/half-load.ts'],
+  ['stalls', 'bench/stalls.ts'],
   ['peers', 'bench/peers.ts'],
   ['writes', 'bench/writes.ts'],
   ['write-queue', 'bench/write-queue.ts'],
@@ -35,6 +36,7 @@ const programs = new Map([
 ])
 /** Benchmarks that need root, other programs or much memory, and therefore run only by name. */
 const demanding = [
+  'stalls',
   'peers',
   'write-queue',
   'turns',
@@ -48,7 +50,7 @@ const demanding = [
   'degraded',
 ]
 /** Benchmarks that support `--compare`. */
-const comparing = ['shapes', 'small']
+const comparing = ['shapes', 'small', 'stalls']
 const usual = [...programs.keys()].filter((name) => !demanding.includes(name))
 
 const usage = `Usage: npm run bench -- [NAME...] [--save] [--compare REV] [-- OPTIONS OF THE BENCHMARK]

@@ -7,7 +7,7 @@ import { percentile, tenth } from './report.ts'
 /**
  * Sends requests at a fixed rate, independent of the responses, and prints the latencies. Each counts from the moment
  * at which the request was due, so it includes the wait behind a slow response. The process polls continuously and
- * needs its own core.
+ * needs its own core. Without `--seconds`, it tells its parent when it has warmed up, and runs until that disconnects.
  * `node bench/support/steady-load.ts ORIGIN ROUTE --rate 1000 --seconds 5 --connections 64`
  */
 
@@ -26,7 +26,11 @@ const { values, positionals } = parseArgs({
 })
 const [origin, route] = positionals as [string, Route]
 const { hostname, port, host } = new URL(origin)
-const [rate, seconds, connections] = [Number(values.rate), Number(values.seconds), Number(values.connections)]
+const [rate, seconds, connections] = [
+  Number(values.rate),
+  Number(values.seconds ?? Number.POSITIVE_INFINITY),
+  Number(values.connections),
+]
 
 const { method, requests } = questions[route]
 const made = requests.map(({ path, body = '' }) => {
@@ -63,6 +67,7 @@ for (const socket of sockets) {
 
 await ask(warmUpRequests, Number.POSITIVE_INFINITY)
 tookMs.length = 0
+process.send?.('warm')
 await ask(Math.round(rate * seconds), rate)
 const steady: Steady = {
   requests: tookMs.length,
@@ -74,13 +79,19 @@ const steady: Steady = {
 console.log(JSON.stringify(steady))
 process.exit()
 
-/** Sends `count` requests at `perSecond`, independent of the responses, and waits for the last response. */
-async function ask(count: number, perSecond: number): Promise<void> {
+/** Sends up to `countMax` requests at `perSecond`, independent of the responses, and waits for the last response. */
+async function ask(countMax: number, perSecond: number): Promise<void> {
   const startedMs = performance.now()
-  const last = answered + count
+  const answeredBefore = answered
+  let count = countMax
+  const countDue = () => Math.min(count, ((performance.now() - startedMs) / 1_000) * perSecond)
+  // Requests that are already due still count, because they have waited longest.
+  process.once('disconnect', () => {
+    count = countDue()
+  })
   let sent = 0
-  while (answered < last) {
-    const due = Math.min(count, ((performance.now() - startedMs) / 1_000) * perSecond)
+  while (answered - answeredBefore < count) {
+    const due = countDue()
     while (sent < due && free.length > 0) {
       const socket = free.pop() as Socket
       dueMs.set(socket, startedMs + (sent / perSecond) * 1_000)
