@@ -44,7 +44,7 @@ export class Environments {
 
   constructor(deps: EnvironmentsDeps) {
     this.#deps = deps
-    const rows = { kind: 'environment', read: placeOf } as const
+    const rows = { kind: 'environment', read: parseId } as const
     this.#startingOff = deps.createTable({ ...rows, prefix: 'environment' })
     // Every release reads a replaced version in the log as "flags started off until now". See `environmentsAt`.
     this.#inheriting = deps.createTable({ ...rows, prefix: 'inheriting', omitsVersions: true })
@@ -73,7 +73,7 @@ export class Environments {
     for (const name of names) checkName(name)
     const places = names.map((name) => ({ namespace: allNamespaces, name }))
     await this.#startOff(
-      places.filter((place) => !this.#startingOff.get(idOf(place))),
+      places.filter((place) => !this.#startingOff.get(formatId(place))),
       () => true,
       options,
     )
@@ -86,9 +86,9 @@ export class Environments {
       const message = `The environment ${place.name} already exists, and flags start off there. Nothing was changed. Choose another name.`
       throw new FlagsError('ALREADY_EXISTS', message)
     }
-    if (this.#inheriting.get(idOf(place))) return
+    if (this.#inheriting.get(formatId(place))) return
     this.#checkUnrestricted(place)
-    await this.#inheriting.write(idOf(place), {}, { inherits: true }, options)
+    await this.#inheriting.write(formatId(place), {}, { inherits: true }, options)
   }
 
   /** Deletes an environment with the settings and stops of its flags. Throws NOT_FOUND, INVALID and FORBIDDEN. */
@@ -99,7 +99,7 @@ export class Environments {
     for (const table of [this.#startingOff, this.#inheriting])
       for (const row of table.rows())
         if (row.name === name && [row.namespace, allNamespaces].includes(namespace))
-          await table.write(idOf(row), null, null, options)
+          await table.write(formatId(row), null, null, options)
     const named = this.#flagsOf(namespace).filter(({ environments = {} }) => Object.hasOwn(environments, name))
     const intent: SwitchIntent = { decide: (_stop, environment) => (environment === name ? 'end' : undefined) }
     return this.#revise(named, (flag) => withoutEnvironment(flag, name), options, intent)
@@ -116,7 +116,7 @@ export class Environments {
   ): Promise<Result> {
     const missing = deleted.filter(({ namespace, name }) => !this.#deps.ruleset.startingOff(namespace).includes(name))
     for (const place of missing) {
-      options.view.checkWrite(place.namespace, ['environment'])
+      options.permissions.checkWrite(place.namespace, ['environment'])
       this.#checkUnrestricted(place)
     }
     if (missing.length === 0 || options.kind === 'preview') return restoreFlags()
@@ -176,7 +176,7 @@ export class Environments {
       // A peer that knew the environment before it had the switches would turn these flags off there.
       await written.replication
     }
-    for (const place of places) await this.#startingOff.write(idOf(place), {}, {}, options)
+    for (const place of places) await this.#startingOff.write(formatId(place), {}, {}, options)
   }
 
   #revise(
@@ -185,7 +185,7 @@ export class Environments {
     options: WriteOptions,
     intent?: SwitchIntent,
   ): Promise<BatchWritten> {
-    const revise = (held: object | undefined) => held && next(held as FlagDefinition)
+    const revise = (stored: object | undefined) => stored && next(stored as FlagDefinition)
     const revisions = flags.map(({ namespace, key }): Revision => ({ kind: 'flag', namespace, key, revise }))
     return this.#deps.applyBatch(revisions, {
       ...options,
@@ -223,11 +223,11 @@ function withoutEnvironment({ environments = {}, ...flag }: FlagDefinition, name
   return Object.keys(others).length > 0 ? { ...flag, environments: others } : flag
 }
 
-function idOf({ namespace, name }: Place): string {
+function formatId({ namespace, name }: Place): string {
   return `${namespace}|${name}`
 }
 
-function placeOf(id: string): Place {
+function parseId(id: string): Place {
   const [namespace = '', name = ''] = id.split('|')
   return { namespace, name }
 }

@@ -19,7 +19,7 @@ let scratch = new Uint8Array(4096)
 let view = new DataView(scratch.buffer)
 
 /** Hashes key, stamp, `seen` and value (or tombstone) of a register to 64 bits. */
-export function fingerprintOf({ key, stamp, seen, value }: RegisterRecord): Fingerprint {
+export function computeFingerprint({ key, stamp, seen, value }: RegisterRecord): Fingerprint {
   const lengthMax = 6 + 3 * key.length + stamp.length + seen.length + (value?.length ?? 0)
   if (lengthMax > scratch.length) {
     scratch = new Uint8Array(2 * lengthMax)

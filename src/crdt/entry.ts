@@ -47,7 +47,7 @@ export class Entry implements RegisterRecord, RegisterHead, RecordHashes {
 
   get value(): Uint8Array | null {
     const content = this.#content
-    return typeof content === 'string' ? bytesOf(content) : (content?.value ?? null)
+    return typeof content === 'string' ? textToBytes(content) : (content?.value ?? null)
   }
 
   get isTombstone(): boolean {
@@ -61,18 +61,18 @@ export class Entry implements RegisterRecord, RegisterHead, RecordHashes {
     if (record === null || typeof record === 'string') return
     const { value } = record
     if (value === null) this.#content = null
-    else if (value.length <= textBytesMax) this.#content = textOf(value)
+    else if (value.length <= textBytesMax) this.#content = bytesToText(value)
     else if (value.length < value.buffer.byteLength) this.#content = { ...record, value: new Uint8Array(value) }
   }
 }
 
-function textOf({ buffer, byteOffset, length }: Uint8Array): string {
+function bytesToText({ buffer, byteOffset, length }: Uint8Array): string {
   const text = Buffer.from(buffer, byteOffset, length).toString('latin1')
   return length <= sharedBytesMax ? sharedText(text) : text
 }
 
 /** Allocates from the `Buffer` pool but returns a plain array, because `Buffer.slice` does not copy. */
-function bytesOf(text: string): Uint8Array {
+function textToBytes(text: string): Uint8Array {
   const { buffer, byteOffset, length } = Buffer.from(text, 'latin1')
   return new Uint8Array(buffer, byteOffset, length)
 }

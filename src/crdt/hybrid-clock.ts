@@ -1,6 +1,6 @@
 import { FlagsError } from '../base/errors.ts'
 import { wallMsOf } from '../base/register.ts'
-import { counterMax, counterOf, makeStamp, noStamp, type Stamp, stampWallMsMax, type Writer } from './stamp.ts'
+import { counterMax, makeStamp, noStamp, readCounter, type Stamp, stampWallMsMax, type Writer } from './stamp.ts'
 
 /** How far into the future a peer's stamp can pull this clock. */
 export const observedAheadMsMax = 500
@@ -37,7 +37,7 @@ export class HybridClock {
   restore(issued: Stamp, wallMs: number): void {
     const isTooFar = wallMs >= plausibleWallMsMin && wallMsOf(issued) > wallMs + leadMsMax
     if (isTooFar || wallMsOf(issued) > stampWallMsMax) return
-    this.#raise(wallMsOf(issued), counterOf(issued))
+    this.#raise(wallMsOf(issued), readCounter(issued))
     this.#issued = issued
   }
 
@@ -49,9 +49,9 @@ export class HybridClock {
   tick(wallMs: number, writer: Writer, after: Stamp = noStamp): Stamp {
     if (wallMs > stampWallMsMax) throw new FlagsError('CLOCK_UNTRUSTED', beyondAllStamps)
     const limitMs = this.#limitMs(wallMs)
-    if (wallMsOf(after) > limitMs) return makeStamp(...following(wallMsOf(after), counterOf(after)), writer)
+    if (wallMsOf(after) > limitMs) return makeStamp(...following(wallMsOf(after), readCounter(after)), writer)
     const own: Time = this.#wallMs > limitMs ? this.#issuedUntil(limitMs) : [this.#wallMs, this.#counter]
-    const latest = later(own, [wallMsOf(after), counterOf(after)])
+    const latest = later(own, [wallMsOf(after), readCounter(after)])
     const next: Time = wallMs > latest[0] ? [Math.floor(wallMs), 0] : following(...latest)
     this.#wallMs = next[0]
     this.#counter = next[1]
@@ -66,7 +66,7 @@ export class HybridClock {
   observe(stamp: Stamp, wallMs: number): boolean {
     const theirs = wallMsOf(stamp)
     const limit = Math.floor(wallMs) + observedAheadMsMax
-    if (theirs <= limit) this.#raise(theirs, counterOf(stamp))
+    if (theirs <= limit) this.#raise(theirs, readCounter(stamp))
     else if (theirs <= wallMs + leadMsMax) this.#raise(Math.min(limit, stampWallMsMax), 0)
     return theirs <= limit
   }
@@ -74,7 +74,7 @@ export class HybridClock {
   /** Returns the time of the last stamp, unless it is too far ahead. The clock can also have observed a wrong time. */
   #issuedUntil(limitMs: number): Time {
     const wallMs = wallMsOf(this.#issued)
-    return wallMs <= limitMs ? [wallMs, counterOf(this.#issued)] : [0, 0]
+    return wallMs <= limitMs ? [wallMs, readCounter(this.#issued)] : [0, 0]
   }
 
   /** The latest time that this clock may reach. Ignores the wall clock if that is known to be wrong. */

@@ -22,7 +22,7 @@ export const splitBits = 4
 export const positionBits = 32
 const splitWays = 2 ** splitBits
 
-export function bucketOf(position: number): number {
+export function bucketIndex(position: number): number {
   return position >>> (positionBits - bucketBits)
 }
 
@@ -36,13 +36,13 @@ export function bucketOfRange(range: KeyRange): number {
 }
 
 /** Splits a range of at most 28 bits into 16 parts, in order. */
-export function partsOf(range: KeyRange): KeyRange[] {
+export function splitRange(range: KeyRange): KeyRange[] {
   const bits = range.bits + splitBits
   return Array.from({ length: splitWays }, (_, part) => ({ bits, prefix: (range.prefix * splitWays + part) >>> 0 }))
 }
 
 /** Summarizes the registers of a range. */
-export function summaryOf(range: KeyRange, entries: readonly Fingerprint[]): RangeSummary {
+export function summarizeRange(range: KeyRange, entries: readonly Fingerprint[]): RangeSummary {
   let high = 0
   let low = 0
   for (const entry of entries) {

@@ -1,5 +1,5 @@
 import { murmur32 } from '../base/hashing/hash.ts'
-import { type Fingerprint, fingerprintOf } from './digest.ts'
+import { computeFingerprint, type Fingerprint } from './digest.ts'
 import type { RegisterRecord } from './register.ts'
 
 /** The fingerprint of a record, and the position of its key in `RegisterMap`. Signed 32-bit numbers. */
@@ -13,7 +13,7 @@ const numbersPerRecord = 3
 export function packHashes(records: readonly RegisterRecord[]): Int32Array<ArrayBuffer> {
   const packed = new Int32Array(numbersPerRecord * records.length)
   for (const [index, record] of records.entries()) {
-    const { high, low } = fingerprintOf(record)
+    const { high, low } = computeFingerprint(record)
     packed.set([murmur32(record.key), high, low], numbersPerRecord * index)
   }
   return packed

@@ -1,14 +1,14 @@
 import { murmur32 } from '../base/hashing/hash.ts'
-import { bucketCount, Digest, fingerprintOf } from './digest.ts'
+import { bucketCount, computeFingerprint, Digest } from './digest.ts'
 import { Entry } from './entry.ts'
 import {
   bucketBits,
-  bucketOf,
+  bucketIndex,
   bucketOfRange,
   covers,
   type KeyRange,
   type RangeSummary,
-  summaryOf,
+  summarizeRange,
 } from './key-range.ts'
 import { compareRecords, isConflict } from './merge.ts'
 import type { RecordHashes } from './record-hashes.ts'
@@ -65,8 +65,8 @@ export class RegisterMap {
 
   /** Computes the hashes of the record if they are not `known`. */
   merge(record: RegisterRecord, known?: RecordHashes): MergeOutcome {
-    const held = this.#entries.get(record.key)
-    const before = held?.record
+    const existing = this.#entries.get(record.key)
+    const before = existing?.record
     if (before !== undefined) {
       const order = compareRecords(record, before)
       if (order === 0) return unchanged
@@ -75,26 +75,26 @@ export class RegisterMap {
         return lost ? { changed: false, conflict: { winner: before, loser: record } } : unchanged
       }
     }
-    const position = known?.position ?? held?.position ?? murmur32(record.key)
-    const { high, low } = known ?? fingerprintOf(record)
-    this.#put(held, new Entry(record, { position, high, low }))
+    const position = known?.position ?? existing?.position ?? murmur32(record.key)
+    const { high, low } = known ?? computeFingerprint(record)
+    this.#put(existing, new Entry(record, { position, high, low }))
     const lost = before !== undefined && isConflict(record, before)
     return lost ? { changed: true, conflict: { winner: record, loser: before } } : changedQuietly
   }
 
   /** Removes a register without a tombstone. Only for registers that have expired on all nodes. */
   forget(key: string): void {
-    const held = this.#entries.get(key)
-    if (held === undefined) return
-    const index = bucketOf(held.position)
-    for (const snapshot of this.#snapshots) snapshot.keep(key, held.position, held)
+    const existing = this.#entries.get(key)
+    if (existing === undefined) return
+    const index = bucketIndex(existing.position)
+    for (const snapshot of this.#snapshots) snapshot.keep(key, existing.position, existing)
     this.#entries.delete(key)
     const bucket = this.#bucket(index)
     const last = bucket.pop() as Entry
-    last.slot = held.slot
-    if (last !== held) bucket[last.slot] = last
-    this.#digest.toggle(index, held)
-    this.#count(held, -1)
+    last.slot = existing.slot
+    if (last !== existing) bucket[last.slot] = last
+    this.#digest.toggle(index, existing)
+    this.#count(existing, -1)
   }
 
   /** Faster than `get`, which can copy the value. */
@@ -134,7 +134,7 @@ export class RegisterMap {
       const count = this.#bucket(range.prefix).length
       return { bits: range.bits, prefix: range.prefix, count, fingerprint: this.#digest.bucket(range.prefix) }
     }
-    return summaryOf(range, this.entriesIn(range))
+    return summarizeRange(range, this.entriesIn(range))
   }
 
   /** Returns a point-in-time view. Call `release` when you are done with it. */
@@ -152,16 +152,16 @@ export class RegisterMap {
     return this.#buckets[index] as Entry[]
   }
 
-  #put(held: Entry | undefined, entry: Entry): void {
-    const index = bucketOf(entry.position)
+  #put(existing: Entry | undefined, entry: Entry): void {
+    const index = bucketIndex(entry.position)
     const bucket = this.#bucket(index)
-    for (const snapshot of this.#snapshots) snapshot.keep(entry.key, entry.position, held)
-    if (held !== undefined) {
-      this.#digest.toggle(index, held)
-      this.#count(held, -1)
+    for (const snapshot of this.#snapshots) snapshot.keep(entry.key, entry.position, existing)
+    if (existing !== undefined) {
+      this.#digest.toggle(index, existing)
+      this.#count(existing, -1)
     }
     this.#entries.set(entry.key, entry)
-    entry.slot = held?.slot ?? bucket.length
+    entry.slot = existing?.slot ?? bucket.length
     bucket[entry.slot] = entry
     this.#digest.toggle(index, entry)
     this.#count(entry, 1)

@@ -1,5 +1,5 @@
 import type { Entry } from './entry.ts'
-import { bucketOf, bucketOfRange, covers, type KeyRange, type RangeSummary, summaryOf } from './key-range.ts'
+import { bucketIndex, bucketOfRange, covers, type KeyRange, type RangeSummary, summarizeRange } from './key-range.ts'
 
 /** The map of a snapshot. */
 interface Source {
@@ -22,7 +22,7 @@ export class RegisterSnapshot {
 
   /** The map calls this before it changes a register. */
   keep(key: string, position: number, entry: Entry | undefined): void {
-    const bucket = bucketOf(position)
+    const bucket = bucketIndex(position)
     const replaced = this.#replaced.getOrInsertComputed(bucket, () => new Map())
     replaced.getOrInsert(key, entry)
   }
@@ -37,6 +37,6 @@ export class RegisterSnapshot {
 
   summarize(range: KeyRange): RangeSummary {
     if (!this.#replaced.has(bucketOfRange(range))) return this.#map.summarize(range)
-    return summaryOf(range, this.entriesIn(range))
+    return summarizeRange(range, this.entriesIn(range))
   }
 }

@@ -7,7 +7,7 @@ export interface RegisterHead {
   readonly isTombstone: boolean
 }
 
-export function headOf({ key, stamp, value }: RegisterRecord): RegisterHead {
+export function toHead({ key, stamp, value }: RegisterRecord): RegisterHead {
   return { key, stamp, isTombstone: value === null }
 }
 

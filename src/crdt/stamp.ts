@@ -39,12 +39,12 @@ export function isIssuable(stamp: Stamp): boolean {
   return stamp < firstMalformed
 }
 
-export function counterOf(stamp: Stamp): number {
+export function readCounter(stamp: Stamp): number {
   return stamp === noStamp ? 0 : Number.parseInt(stamp.slice(12, 16), 16)
 }
 
 /** Returns the stamp directly after `stamp`, for a record that every node derives without coordination. */
 export function stampAfter(stamp: Stamp, writer: Writer): Stamp {
-  const [wallMs, counter] = [wallMsOf(stamp), counterOf(stamp)]
+  const [wallMs, counter] = [wallMsOf(stamp), readCounter(stamp)]
   return counter < counterMax ? makeStamp(wallMs, counter + 1, writer) : makeStamp(wallMs + 1, 0, writer)
 }

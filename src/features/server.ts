@@ -39,8 +39,8 @@ export function createFeatures(node: NodeServices) {
       waitingReleases: (nowMs) => releases.waiting.list(nowMs),
     }),
     alerts: alerts(node),
-    userRemoval: userRemoval(async (view) =>
-      (await approvals.proposals.list()).filter((one) => approvals.proposals.covers(view, one)),
+    userRemoval: userRemoval(async (permissions) =>
+      (await approvals.proposals.list()).filter((one) => approvals.proposals.covers(permissions, one)),
     ),
     codegen,
     mcp,

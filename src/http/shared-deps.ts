@@ -40,7 +40,7 @@ import { createBudgets } from './transport/budgets.ts'
 import { ClientAddresses } from './transport/client-addresses.ts'
 import type { ConnectionCuts } from './transport/http-server.ts'
 import { type HttpSettings, isBehindWorkers } from './transport/limits.ts'
-import { limitsFor, memoryBytes } from './transport/memory.ts'
+import { computeLimits, memoryBytes } from './transport/memory.ts'
 import { RelayedStreams } from './workers/relayed-streams.ts'
 
 export interface AppDeps extends NodeApi {
@@ -102,7 +102,7 @@ export function createSharedDeps(
   const callers = callersOf(deps)
   if (callers) deps.keyUses.feedFrom(() => callers.uses.lastUses())
   const formats = features.flatMap(({ sdkFormat }) => sdkFormat ?? [])
-  const limits = limitsFor(memoryBytes())
+  const limits = computeLimits(memoryBytes())
   const translations = createTranslations(catalog.ruleset, formats, limits.translatedFlags)
   const sdkUses = new SdkUses(deps.keyUses, translations, catalog.ruleset)
   const anonymous = new AnonymousRequests(() => nodeTime.wallMs())
@@ -138,11 +138,11 @@ export function createSharedDeps(
       wallMs: () => nodeTime.wallMs(),
       yieldEvery,
       ofFeatures: features.flatMap(({ warnings }) => warnings ?? []),
-      ofClients: (flag, view, result, former) => [
-        ...sdkWarnings(sdkUses.connected(flag.namespace, view), flag, result, former),
-        ...anonymous.warningsOf(flag, view),
+      ofClients: (flag, permissions, result, former) => [
+        ...sdkWarnings(sdkUses.connected(flag.namespace, permissions), flag, result, former),
+        ...anonymous.warningsOf(flag, permissions),
       ],
-      ofUnwritten: (write, view) => dependentSdkWarnings(sdkUses, write, view),
+      ofUnwritten: (write, permissions) => dependentSdkWarnings(sdkUses, write, permissions),
     }),
     version,
     isAdmitted: admission(callers, deps),

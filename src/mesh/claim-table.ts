@@ -21,8 +21,8 @@ export class ClaimTable {
 
   /** Returns true for the winning attempt, even when it retries. */
   take(name: string, number: number, attempt: string): boolean {
-    const held = this.#last.get(name)
-    if (held && number <= held.number) return number === held.number && attempt === held.attempt
+    const existing = this.#last.get(name)
+    if (existing && number <= existing.number) return number === existing.number && attempt === existing.attempt
     this.#last.set(name, { number, attempt })
     return true
   }

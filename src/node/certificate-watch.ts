@@ -40,7 +40,7 @@ export class CertificateWatch {
   }
 
   hints(): readonly string[] {
-    const hint = this.#certificate && hintOf(this.#certificate, Date.now())
+    const hint = this.#certificate && describeProblem(this.#certificate, Date.now())
     return [hint ?? [], this.#fault ?? []].flat()
   }
 
@@ -71,7 +71,7 @@ export class CertificateWatch {
   }
 }
 
-function hintOf({ file, fromMs, untilMs }: Certificate, nowMs: number): string | null {
+function describeProblem({ file, fromMs, untilMs }: Certificate, nowMs: number): string | null {
   const at = (ms: number) => new Date(ms).toISOString()
   if (nowMs < fromMs)
     return `clients reject the certificate ${file} until ${at(fromMs)}: check the clock, or replace it`

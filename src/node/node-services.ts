@@ -12,15 +12,15 @@ export function createNodeServices(
   const keyUses = new KeyUses(counting.newRun())
   counting.add(keyUses)
   counting.listen(({ key, value }) => keyUses.take(key, value))
-  return { ...given, keyUses, rank: () => rankOf(membership), outOfReach: () => outOfReach(membership) }
+  return { ...given, keyUses, rank: () => computeRank(membership), outOfReach: () => countDeadNodes(membership) }
 }
 
-function outOfReach(membership: Membership): number {
+function countDeadNodes(membership: Membership): number {
   return membership.members().filter(({ state }) => state === 'dead').length
 }
 
 /** A suspect keeps its rank: it is probably just busy, and would still run the same jobs. */
-export function rankOf(membership: Pick<Membership, 'self' | 'members'>): number {
+export function computeRank(membership: Pick<Membership, 'self' | 'members'>): number {
   const { id } = membership.self
   return membership.members().filter((member) => isLive(member) && member.id < id).length
 }

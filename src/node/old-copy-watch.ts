@@ -49,7 +49,7 @@ export class OldCopyWatch {
 }
 
 function explain(peer: Address, registerKeys: readonly string[]): string {
-  const names = [...new Set(registerKeys.map(nameOf))].sort()
+  const names = [...new Set(registerKeys.map(describeRegister))].sort()
   const rest = names.length > namedMax ? ` and ${names.length - namedMax} more` : ''
   return (
     `The data of this node is too old to merge with ${peer}, which lacks ${names.slice(0, namedMax).join(', ')}${rest}. ` +
@@ -58,7 +58,7 @@ function explain(peer: Address, registerKeys: readonly string[]): string {
   )
 }
 
-function nameOf(registerKey: string): string {
+function describeRegister(registerKey: string): string {
   const name = parseRegisterKey(registerKey)
   return name ? `${name.kind} ${name.namespace}/${name.key}` : registerKey.replaceAll('|', ' ')
 }

@@ -99,7 +99,7 @@ export class ClockCheck {
   /** `builtWallMs` is the build date. If the clock is before 2026, time runs from there until we know better. */
   start(now: Now, builtWallMs?: number): void {
     this.#startedMs = now.monotonicMs
-    const isLost = builtWallMs !== undefined && systemMsOf(now) < plausibleWallMsMin
+    const isLost = builtWallMs !== undefined && readSystemClock(now) < plausibleWallMsMin
     this.restore(now, isLost ? Math.max(plausibleWallMsMin, builtWallMs) : 0)
   }
 
@@ -109,9 +109,9 @@ export class ClockCheck {
    */
   restore(now: Now, storedWallMs: number): Now {
     if (!isTooFarAhead(storedWallMs, now) && storedWallMs > this.#storedMs(now, 1))
-      this.#stored = { wallMs: storedWallMs, monotonicMs: now.monotonicMs, systemMs: systemMsOf(now) }
+      this.#stored = { wallMs: storedWallMs, monotonicMs: now.monotonicMs, systemMs: readSystemClock(now) }
     this.judge(now)
-    return { monotonicMs: now.monotonicMs, wallMs: this.#wallMs, systemMs: systemMsOf(now) }
+    return { monotonicMs: now.monotonicMs, wallMs: this.#wallMs, systemMs: readSystemClock(now) }
   }
 
   onUp(now: Now, address: Address): void {
@@ -133,17 +133,17 @@ export class ClockCheck {
     this.#wallMs = this.#timeAt(now)
     const clock = this.#clocks.get(from)
     if (clock === undefined) return false
-    clock.lastOffsetMs = wallMs - systemMsOf(now)
+    clock.lastOffsetMs = wallMs - readSystemClock(now)
     clock.samples.push(wallMs - now.monotonicMs)
     if (clock.samples.length > clockSamplesMax) clock.samples.shift()
-    const behindMs = offsetMsOf(clock, now)
+    const behindMs = estimateOffsetMs(clock, now)
     if (behindMs > offsetMsMax && now.monotonicMs - clock.notifiedAtMs >= notifyIntervalMs) {
       clock.notifiedAtMs = now.monotonicMs
       this.#notify(now, from, Math.floor(behindMs))
     }
     const isNews = aheadMs > 0 && !isReportedAhead(clock, now)
     if (aheadMs > 0) {
-      clock.reportedAhead = { baseMs: aheadMs - (systemMsOf(now) - now.monotonicMs), atMs: now.monotonicMs }
+      clock.reportedAhead = { baseMs: aheadMs - (readSystemClock(now) - now.monotonicMs), atMs: now.monotonicMs }
     }
     // Delays only make the peer's clock look late. So our clock is at most this far ahead, even if the peer still uses
     // samples from before our clock was corrected.
@@ -158,7 +158,7 @@ export class ClockCheck {
     if (this.#isSetBack(now)) this.#stored = null
     const offsets = this.#offsets(now, Math.min(memberForMs, (now.monotonicMs - this.#startedMs) / 2))
     const { trusted, offsetMs, rate } = this.#recall(now, offsets, this.#verdict(now, offsets))
-    const wallMs = systemMsOf(now) + offsetMs
+    const wallMs = readSystemClock(now) + offsetMs
     const better = Math.abs(offsetMs) > offsetMsMax ? { monotonicMs: now.monotonicMs, wallMs, rate } : null
     const isNew =
       better === null || this.#correction === null
@@ -174,7 +174,7 @@ export class ClockCheck {
   }
 
   #timeAt(now: Now): number {
-    return this.#correction === null ? systemMsOf(now) : correctedMs(this.#correction, now.monotonicMs)
+    return this.#correction === null ? readSystemClock(now) : correctedMs(this.#correction, now.monotonicMs)
   }
 
   /** Counts new members too. Expiring registers by a wrong clock loses data, while keeping them longer is harmless. */
@@ -183,7 +183,7 @@ export class ClockCheck {
   }
 
   #verdict(now: Now, offsets: readonly number[]): Verdict {
-    const systemMs = systemMsOf(now)
+    const systemMs = readSystemClock(now)
     const isPlausible = (offset: number) => systemMs + offset >= plausibleWallMsMin
     const plausibleMs = [0, ...offsets].some(isPlausible) ? plausibleWallMsMin : Number.NEGATIVE_INFINITY
     // Peers whose clocks are before the stored time have restarted in the past too, and know no better.
@@ -207,7 +207,7 @@ export class ClockCheck {
 
   /** Keeps a proven difference after the peers that proved it are gone. */
   #recall(now: Now, offsets: readonly number[], verdict: Verdict): Verdict {
-    const systemMs = systemMsOf(now)
+    const systemMs = readSystemClock(now)
     const baseMs = systemMs - now.monotonicMs
     if (!verdict.trusted) this.#proof = { offsetMs: verdict.offsetMs, baseMs }
     if (verdict.trusted && this.#proof !== null) {
@@ -233,7 +233,7 @@ export class ClockCheck {
   #isSetBack(now: Now): boolean {
     if (this.#stored === null) return false
     const passedMs = now.monotonicMs - this.#stored.monotonicMs
-    return systemMsOf(now) < this.#stored.systemMs + passedMs - offsetMsMax
+    return readSystemClock(now) < this.#stored.systemMs + passedMs - offsetMsMax
   }
 
   /** Returns our offset from each long-standing member. Positive means that we are behind. */
@@ -241,7 +241,7 @@ export class ClockCheck {
     const offsets: number[] = []
     for (const clock of this.#clocks.values()) {
       if (clock.samples.length === 0 || now.monotonicMs - clock.sinceMs < leastMs) continue
-      const behindMs = offsetMsOf(clock, now)
+      const behindMs = estimateOffsetMs(clock, now)
       offsets.push(behindMs > offsetMsMax ? behindMs : -reportedAheadMs(clock, now))
     }
     return offsets
@@ -249,7 +249,7 @@ export class ClockCheck {
 }
 
 /** Earlier releases stored the time only with these events. */
-export function storedWallMsOf({ wallMs, issued, lastContactWallMs }: ReplicaNotes): number {
+export function lastStoredWallMs({ wallMs, issued, lastContactWallMs }: ReplicaNotes): number {
   return wallMs || Math.max(wallMsOf(issued), lastContactWallMs)
 }
 
@@ -261,16 +261,16 @@ function agree(offsets: readonly number[]): boolean {
 
 /** True if this time stems from a wrong clock, because the system clock is plausible and more than a day behind. */
 function isTooFarAhead(wallMs: number, now: Now): boolean {
-  return systemMsOf(now) >= plausibleWallMsMin && wallMs > systemMsOf(now) + leadMsMax
+  return readSystemClock(now) >= plausibleWallMsMin && wallMs > readSystemClock(now) + leadMsMax
 }
 
-function systemMsOf({ systemMs, wallMs }: Now): number {
+function readSystemClock({ systemMs, wallMs }: Now): number {
   return systemMs ?? wallMs
 }
 
 /** Returns the minimum difference to the peer's clock, assuming that both have run evenly since the sample. */
-function offsetMsOf(clock: PeerClock, now: Now): number {
-  return Math.max(...clock.samples) - (systemMsOf(now) - now.monotonicMs)
+function estimateOffsetMs(clock: PeerClock, now: Now): number {
+  return Math.max(...clock.samples) - (readSystemClock(now) - now.monotonicMs)
 }
 
 function isReportedAhead({ reportedAhead }: PeerClock, now: Now): boolean {
@@ -280,7 +280,7 @@ function isReportedAhead({ reportedAhead }: PeerClock, now: Now): boolean {
 /** How far ahead the peer said we were, adjusted for any clock change since. 0 without a report. */
 function reportedAheadMs(clock: PeerClock, now: Now): number {
   if (clock.reportedAhead === null || !isReportedAhead(clock, now)) return 0
-  return clock.reportedAhead.baseMs + (systemMsOf(now) - now.monotonicMs)
+  return clock.reportedAhead.baseMs + (readSystemClock(now) - now.monotonicMs)
 }
 
 /** Returns 0 for an empty list. */

@@ -2,7 +2,7 @@ import type { Now } from '../base/clock.ts'
 import { recentDeletionMs, wallMsOf } from '../base/register.ts'
 import { emptyRoot } from '../crdt/digest.ts'
 import type { RegisterHead } from '../crdt/register.ts'
-import { storedWallMsOf } from './clock-check.ts'
+import { lastStoredWallMs } from './clock-check.ts'
 import type { ReplicaNotes } from './ports.ts'
 import { expiryGridMs, isExpired } from './retention.ts'
 import type { SyncFrame } from './wire/wire-fields.ts'
@@ -38,7 +38,7 @@ export class DeletionHorizon {
 
   /** Call it if the node has stored registers. */
   restore(notes: ReplicaNotes): void {
-    this.advanceTo(notes.forgotAtWallMs ?? (notes.lastContactWallMs || storedWallMsOf(notes)))
+    this.advanceTo(notes.forgotAtWallMs ?? (notes.lastContactWallMs || lastStoredWallMs(notes)))
   }
 
   advanceTo(wallMs: number): void {

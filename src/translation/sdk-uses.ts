@@ -57,12 +57,12 @@ export class SdkUses {
   }
 
   /** Returns the SDKs that fetch a namespace, by environment. */
-  connected(namespace: string, view: Permissions): ReadonlyMap<string, readonly Sdks[]> {
+  connected(namespace: string, permissions: Permissions): ReadonlyMap<string, readonly Sdks[]> {
     const all = this.#keyUses.startingWith(sdkUse()).flatMap((use) => {
       const [, format, fetched, asked = ''] = use.split('|')
       // A hidden environment can inherit from `default`. A warning must not reveal whether it does.
-      const environment = view.seesEnvironment(asked) ? asked : defaultEnvironment
-      if (fetched !== namespace || !view.seesEnvironment(environment)) return []
+      const environment = permissions.seesEnvironment(asked) ? asked : defaultEnvironment
+      if (fetched !== namespace || !permissions.seesEnvironment(environment)) return []
       const known = this.#translations.formats.find(({ name }) => name === format)
       if (!known) return []
       const reasonAgainst: Sdks['reasonAgainst'] = (flag, definitions) =>

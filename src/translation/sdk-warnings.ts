@@ -32,11 +32,11 @@ export function sdkWarnings(
 export function* dependentSdkWarnings(
   uses: SdkUses,
   write: Surroundings,
-  view: Permissions,
+  permissions: Permissions,
 ): Steps<readonly Warning[]> {
   const warnings: Warning[] = []
   for (const [namespace, changes] of Map.groupBy(write.changes, (change) => change.namespace)) {
-    const connected = uses.connected(namespace, view)
+    const connected = uses.connected(namespace, permissions)
     if (connected.size === 0 || changes.every(({ before }) => before === null)) continue
     const dependents = yield* flagsThatNeed(write.stored, namespace, changes)
     const flags = dependents.filter((flag) => renamedTo(flag) === undefined)

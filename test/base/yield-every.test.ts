@@ -1,6 +1,6 @@
 import { setImmediate } from 'node:timers/promises'
 import { expect, onTestFinished, test, vi } from 'vitest'
-import { connectionsTurnMs, sliceMs } from '../../src/base/limits.ts'
+import { connectionsSliceMs, sliceMs } from '../../src/base/limits.ts'
 import { yieldEvery } from '../../src/base/pauses/yield-every.ts'
 
 test('generators take turns, so that one turn of the event loop has the slice of only one', async () => {
@@ -28,7 +28,7 @@ test('generators take turns, so that one turn of the event loop has the slice of
 test.each([
   ['an idle event loop does not delay long work', 0, sliceMs, 1],
   ['requests can catch up after each slice, but cannot starve long work', 1, sliceMs, 12],
-  ['work in short slices continues in every turn', 1, connectionsTurnMs, 1],
+  ['work in short slices continues in every turn', 1, connectionsSliceMs, 1],
 ])('%s', async (_, requestsMs, turnMs, turnsPerSlice) => {
   let [nowMs, turn] = [0, 0]
   await setImmediate()

@@ -83,7 +83,7 @@ test.each([
 test('a fallthrough for the users outside of the percentage is no mistake', async () => {
   const { flags } = createMemoryCatalog().catalog
   const rest = { key: 'f', rolloutPercentage: 25, fallthrough: { variation: 'off' } }
-  expect((await flags.create(ns, rest, by)).ignored).toEqual([])
+  expect((await flags.create(ns, rest, by)).warnings).toEqual([])
 })
 
 test('a client can read a flag once and raise its percentage in steps', async () => {

@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { bucketCount, Digest, fingerprintOf, fingerprintText } from '../../src/crdt/digest.ts'
+import { bucketCount, computeFingerprint, Digest, fingerprintText } from '../../src/crdt/digest.ts'
 import type { RegisterRecord } from '../../src/crdt/register.ts'
 import { makeStamp, noStamp } from '../../src/crdt/stamp.ts'
 import { soundRecords } from './arbitraries.ts'
@@ -13,7 +13,7 @@ const record = (more: Partial<RegisterRecord> = {}): RegisterRecord => ({
   value: null,
   ...more,
 })
-const textOf = (one: RegisterRecord) => fingerprintText(fingerprintOf(one))
+const textOf = (one: RegisterRecord) => fingerprintText(computeFingerprint(one))
 
 test('the fingerprint depends on every part of a register', () => {
   const value = Uint8Array.of(1, 2, 3)
@@ -37,8 +37,8 @@ test('a fingerprint does not depend on earlier ones', () => {
   fc.assert(
     fc.property(soundRecords, soundRecords, (one, other) => {
       const fresh = textOf(one)
-      fingerprintOf({ ...other, value: new Uint8Array(100_000).fill(7) })
-      fingerprintOf(other)
+      computeFingerprint({ ...other, value: new Uint8Array(100_000).fill(7) })
+      computeFingerprint(other)
       expect(textOf(one)).toBe(fresh)
     }),
   )

@@ -4,11 +4,11 @@ import { wallMsOf } from '../../src/base/register.ts'
 import { HybridClock, leadMsMax, observedAheadMsMax } from '../../src/crdt/hybrid-clock.ts'
 import {
   counterMax,
-  counterOf,
   isIssuable,
   isStamp,
   makeStamp,
   noStamp,
+  readCounter,
   type Stamp,
   stampWallMsMax,
 } from '../../src/crdt/stamp.ts'
@@ -120,7 +120,7 @@ test('a peer half a second ahead is followed, one a millisecond more is followed
 test('a counter that overflows carries into the milliseconds', () => {
   const stamp = tick(new HybridClock(), 0, makeStamp(noonMs, counterMax, 'f'.repeat(16)))
   expect(wallMsOf(stamp)).toBe(noonMs + 1)
-  expect(counterOf(stamp)).toBe(0)
+  expect(readCounter(stamp)).toBe(0)
 })
 
 test('a write over a stamp a century ahead is stamped just above it, and no other write is', () => {
@@ -196,7 +196,7 @@ test('within one millisecond the clock follows the greater counter, its own or t
   const clock = new HybridClock()
   tick(clock, noonMs)
   clock.observe(makeStamp(noonMs, 9, 'f'.repeat(16)), noonMs)
-  expect(counterOf(tick(clock, noonMs))).toBe(10)
+  expect(readCounter(tick(clock, noonMs))).toBe(10)
   clock.observe(makeStamp(noonMs, 3, 'f'.repeat(16)), noonMs)
   clock.observe(makeStamp(noonMs - 1, 99, 'f'.repeat(16)), noonMs)
   expect(tick(clock, noonMs).slice(0, 16)).toBe(makeStamp(noonMs, 11, ''))

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest'
 import { wallMsOf } from '../../src/base/register.ts'
 import { compareRecords, isConflict } from '../../src/crdt/merge.ts'
 import type { RegisterRecord } from '../../src/crdt/register.ts'
-import { counterOf, isIssuable, isStamp, makeStamp, noStamp, stampWallMsMax } from '../../src/crdt/stamp.ts'
+import { isIssuable, isStamp, makeStamp, noStamp, readCounter, stampWallMsMax } from '../../src/crdt/stamp.ts'
 import { records } from './arbitraries.ts'
 
 const writer = 'a'.repeat(16)
@@ -65,6 +65,6 @@ test('no stamp of the year 2200 has been issued, and the last of 2199 may have b
 })
 
 test('no stamp is of the beginning of all time', () => {
-  expect([wallMsOf(noStamp), counterOf(noStamp)]).toEqual([0, 0])
-  expect([wallMsOf(at(7)), counterOf(makeStamp(7, 9, writer))]).toEqual([7, 9])
+  expect([wallMsOf(noStamp), readCounter(noStamp)]).toEqual([0, 0])
+  expect([wallMsOf(at(7)), readCounter(makeStamp(7, 9, writer))]).toEqual([7, 9])
 })

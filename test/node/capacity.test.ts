@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { memoryFor, rulesetBytesIn } from '../../src/http/transport/memory.ts'
+import { estimateMemory, fittingRulesetBytes } from '../../src/http/transport/memory.ts'
 import { auditLogHints, memoryHints, watchCapacity } from '../../src/node/telemetry/capacity.ts'
 import { createMemoryCatalog } from '../support/in-memory/catalog.ts'
 import { writeAs } from '../support/write-as.ts'
@@ -46,9 +46,9 @@ test('a node rejects flags that exceed its memory, and names the memory that a l
     catalog.flags.create('default', flag, writeAs({ id: 'anonymous', name: 'test', from: '' })),
   ).rejects.toMatchObject({ code: 'RULESET_TOO_LARGE', message: expect.stringContaining('give the nodes more memory') })
   const memory = 512 * 2 ** 20
-  expect(memoryHints(rulesetBytesIn(memory), memory)).toEqual([])
+  expect(memoryHints(fittingRulesetBytes(memory), memory)).toEqual([])
   expect(memoryHints(1e8, memory)).toEqual([expect.stringContaining('this node has 512 MB')])
-  expect(memoryFor(1e8)).toBeLessThan(2 * 2 ** 30)
+  expect(estimateMemory(1e8)).toBeLessThan(2 * 2 ** 30)
 })
 
 test('a node accepts more flags while it has free memory, and they stay editable when it has none', async () => {

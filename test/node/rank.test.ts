@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { rankOf } from '../../src/node/node-services.ts'
+import { computeRank } from '../../src/node/node-services.ts'
 import type { MemberState, MemberView } from '../../src/replica/ports.ts'
 
 const member = (id: string, state: MemberState): MemberView => ({
@@ -13,6 +13,6 @@ const member = (id: string, state: MemberState): MemberView => ({
 
 test('a node that does not answer for a moment keeps its tasks, and another one takes over when it is dead', () => {
   const rank = (state: MemberState) =>
-    rankOf({ self: member('b', 'alive'), members: () => [member('a', state), member('c', 'alive')] })
+    computeRank({ self: member('b', 'alive'), members: () => [member('a', state), member('c', 'alive')] })
   expect([rank('alive'), rank('suspect'), rank('dead'), rank('left')]).toEqual([1, 1, 0, 0])
 })

@@ -55,7 +55,7 @@ export function firedGuard(world: World, pick: Transition['pick']) {
   async function run(): Promise<Outcome> {
     for (const context of users) await world.send('POST /evaluate', { query: scope, body: { flagKey: key, context } })
     const outcome = await world.send('POST /track', { query: scope, body: { events } })
-    await releasesOf(world.bed.catalog).look()
+    await releasesOf(world.bed.catalog).checkRollouts()
     return { ...outcome, isDone: outcome.status === 202 }
   }
 

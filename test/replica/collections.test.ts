@@ -4,7 +4,7 @@ import type { CollectionDeclaration } from '../../src/replica/collection-deps.ts
 import { countersProfile } from '../../src/replica/gossip/gossip-profile.ts'
 import { type Address, type CollectionEffects, noNotes, type Replica } from '../../src/replica/ports.ts'
 import { createReplica } from '../../src/replica/replica.ts'
-import { collectionOf } from '../../src/replica/wire/wire.ts'
+import { readCollectionIndex } from '../../src/replica/wire/wire.ts'
 import { EventQueue } from '../simulator/event-queue.ts'
 import { bytes } from '../simulator/workload.ts'
 
@@ -27,7 +27,7 @@ function meshOf(...holds: readonly number[]) {
     const arrive = (to: Address, message: Uint8Array, take: (peer: Peer) => void) =>
       queue.after(1, () => {
         const peer = peers.find(({ address }) => address === to)
-        peer?.heard.add(collectionOf(message))
+        peer?.heard.add(readCollectionIndex(message))
         if (peer !== undefined) take(peer)
       })
     const saved = (name: string): CollectionEffects => ({

@@ -16,7 +16,7 @@ import type { Simulation } from './simulation.ts'
 const namespace = 'default'
 const environment = 'production'
 const people = ['ada', 'bob', 'cyd', 'dee'].map((name) => {
-  return { id: `person:${name}`, name, claims: { groups: ['staff'] }, view: new Permissions({ role: 'write' }) }
+  return { id: `person:${name}`, name, claims: { groups: ['staff'] }, permissions: new Permissions({ role: 'write' }) }
 })
 const admin = { id: 'admin', name: 'admin', from: '' }
 const keys = ['a', 'b']
@@ -115,8 +115,8 @@ export class ApprovedChanges {
     const knows =
       approvalsOf(catalog).protections.list().length > 0 && catalog.flags.get(namespace, 'user-of-beta') !== undefined
     if (!knows) this.#exempt.add(requestId)
-    const { id, name, view } = person
-    const request = { ...changeBy({ id, name, from: '' }), view, requestId, ack: { ack: 'none' } } as const
+    const { id, name, permissions } = person
+    const request = { ...changeBy({ id, name, from: '' }), permissions, requestId, ack: { ack: 'none' } } as const
     const action = catalog.write(request, (options) =>
       unit(random) < 0.5 ? this.#edit(catalog, options) : this.#decide(catalog, person, options),
     )

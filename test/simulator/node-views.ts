@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto'
 import { runAtOnce } from '../../src/base/pauses/steps.ts'
 import { type Random, randomHex } from '../../src/base/random.ts'
 import { type ChangeLog, createChangeLog } from '../../src/catalog/audit-log/change-log.ts'
-import { flagModelOf, registersOf } from '../../src/catalog/model/resource-model.ts'
+import { createFlagModel, registersOf } from '../../src/catalog/model/resource-model.ts'
 import { logged } from '../../src/catalog/writes/resource-writer.ts'
 import type { FlagDefinition } from '../../src/evaluation/model/model.ts'
 import { createRuleset, type Ruleset } from '../../src/evaluation/ruleset/ruleset.ts'
@@ -61,7 +61,7 @@ export class NodeViews {
   /** Creates and changes flags with one write. */
   write(node: SimNode, changes: readonly FlagChange[]): void {
     const { ruleset } = this.of(node)
-    const model = flagModelOf(ruleset)
+    const model = createFlagModel(ruleset)
     const after = changes.map((change) => {
       const before = ruleset.flag(namespace, change.key)
       return model.parse(namespace, { ...(before && model.definition(before)), ...change })
@@ -76,7 +76,7 @@ export class NodeViews {
 
   #store(node: SimNode, flags: ReadonlyMap<string, FlagDefinition | null>): void {
     const { ruleset, log } = this.of(node)
-    const model = flagModelOf(ruleset)
+    const model = createFlagModel(ruleset)
     const registers = Array.from(flags, ([key, after]) => {
       const before = ruleset.flag(namespace, key)
       const life = model.generation(namespace, key)

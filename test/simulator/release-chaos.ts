@@ -45,7 +45,7 @@ export class Releases {
   readonly counters = { steps: 0, interventions: 0 }
   readonly #simulation: Simulation
   readonly #catalogs: SimCatalogs
-  readonly #features = new Map<SimNode, Pick<Experiments, 'observer'> & { look(): Promise<void> }>()
+  readonly #features = new Map<SimNode, Pick<Experiments, 'observer'> & { checkRollouts(): Promise<void> }>()
   /** The counters of all nodes, and the listeners of each. */
   readonly #counts = new Map<string, RegisterRecord>()
   readonly #listeners = new Map<SimNode, ((register: RegisterRecord) => void)[]>()
@@ -84,7 +84,7 @@ export class Releases {
           // Some releases wait for their interval, and others for their users.
           if (below(random, 5 + 10 * keys.indexOf(flag.key)) === 0 && this.#visit(node, flag)) step.users++
         }
-        if (atMs % 1_000 === 0) await this.#features.get(node)?.look()
+        if (atMs % 1_000 === 0) await this.#features.get(node)?.checkRollouts()
         if (hasPeople && below(random, 600) === 0) void this.intervene(node, sample(random, keys.slice(1), 1)[0] ?? '')
       }
       await advance(this.#simulation, tickMs)

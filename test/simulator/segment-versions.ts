@@ -1,8 +1,8 @@
 import { FlagsError } from '../../src/base/errors.ts'
 import { below, sample } from '../../src/base/random.ts'
 import { withoutProvenance } from '../../src/catalog/model/resource-change.ts'
-import { registersOf, segmentModelOf } from '../../src/catalog/model/resource-model.ts'
-import { joinParts, unchangedPartsOf } from '../../src/catalog/model/segment-parts.ts'
+import { createSegmentModel, registersOf } from '../../src/catalog/model/resource-model.ts'
+import { identifyUnchangedParts, joinParts } from '../../src/catalog/model/segment-parts.ts'
 import type { SegmentDefinition } from '../../src/evaluation/model/model.ts'
 import { partKeyOf } from '../../src/evaluation/model/part-keys.ts'
 import { sameJson } from '../../src/evaluation/model/values/same-json.ts'
@@ -83,11 +83,11 @@ export class SegmentVersions {
   /** Writes segments together, like `applyBatch`. */
   #store(node: SimNode, definitions: readonly Omit<SegmentDefinition, 'namespace'>[]): void {
     const { ruleset } = this.#views.of(node)
-    const model = segmentModelOf(ruleset)
+    const model = createSegmentModel(ruleset)
     const changes = definitions.map(({ key, ...rest }) => {
       return { namespace, key, after: model.parse(namespace, { key, ...rest }) }
     })
-    const othersOf = unchangedPartsOf(changes, ruleset.segment)
+    const othersOf = identifyUnchangedParts(changes, ruleset.segment)
     const registers = changes.flatMap((change) => {
       const { key, after } = change
       const others = othersOf(change)

@@ -5,7 +5,7 @@ import { WriteSlot } from '../../src/catalog/writes/write-slot.ts'
 
 /** Returns an ordinary request for `catalog.write`. */
 export function changeBy(actor: Actor): WriteRequest {
-  return { kind: 'change', actor, view: unrestricted }
+  return { kind: 'change', actor, permissions: unrestricted }
 }
 
 /** Returns options that bypass the queue, for tests that write one thing at a time and do not wait for peers. */

@@ -116,7 +116,7 @@ export function createApiKeys({ table, collection, secrets }: ApiKeysDeps): ApiK
   const keys = table<StoredKey, KeyContent>({ kind: 'key', prefix: 'apikey', read: readKey, onChange: notifyChange })
 
   /** A user-supplied secret contains no ID, so we have to search. That is rare, because callers cache the result. */
-  function storedOf(secret: string): StoredKey | undefined {
+  function findStoredKey(secret: string): StoredKey | undefined {
     const id = secretPattern.exec(secret)?.[1]
     const hash = secrets.sha256(secret)
     const stored = id === undefined ? keys.rows().find((row) => row.hash === hash) : keys.get(id)
@@ -124,7 +124,7 @@ export function createApiKeys({ table, collection, secrets }: ApiKeysDeps): ApiK
   }
 
   function keyOf(secret: string, nowMs: number): ApiKey | undefined {
-    const stored = storedOf(secret)
+    const stored = findStoredKey(secret)
     return stored && nowMs < stored.expiresAtMs ? stored.key : undefined
   }
 
@@ -135,7 +135,7 @@ export function createApiKeys({ table, collection, secrets }: ApiKeysDeps): ApiK
       const id = secretPattern.exec(given ?? '')?.[1] ?? secrets.newId()
       const secret = given ?? `flags_${id}_${secrets.newSecret()}`
       // Reusing a revoked key's ID would revive its logins.
-      if (given !== undefined && (collection.get(`apikey|${id}`) || storedOf(given)))
+      if (given !== undefined && (collection.get(`apikey|${id}`) || findStoredKey(given)))
         throw new FlagsError('ALREADY_EXISTS', 'Another key has this secret, or had its id. Nothing was changed.')
       const origin = await keys.write(id, { hash: secrets.sha256(secret), data: wanted }, wanted, options)
       return { key: { ...wanted, id, ...origin }, secret }

@@ -43,7 +43,7 @@ export function createLogChain({ sha256, read }: LogChainDeps): LogChain {
   /** The last result. Entries of the same write refer to the same previous entry. */
   let last: { readonly record: RegisterRecord; readonly hash: string } | undefined
 
-  function hashOf(record: RegisterRecord): string {
+  function hashRecord(record: RegisterRecord): string {
     if (last?.record !== record) last = { record, hash: computeHash(record) }
     return last.hash
   }
@@ -54,14 +54,14 @@ export function createLogChain({ sha256, read }: LogChainDeps): LogChain {
   }
 
   return {
-    hashOf,
+    hashOf: hashRecord,
     *verify(records, isFull) {
       const hashes = new Set<string>()
       const entries: LogEntry[] = []
       const unreadable: string[] = []
       for (const record of records) {
         yield
-        hashes.add(hashOf(record))
+        hashes.add(hashRecord(record))
         const entry = read(record)
         if (entry) entries.push(entry)
         else unreadable.push(record.key)

@@ -87,7 +87,7 @@ export interface LoggedChange {
 
 /** An immutable, replicated record of one change. */
 export interface LogEntry extends LoggedChange {
-  /** 32 lowercase hex digits, derived from the content. See `entryIdOf`. */
+  /** 32 lowercase hex digits, derived from the content. See `computeEntryId`. */
   readonly id: string
   /** The stamp of the change. Equals the new version of the resource on the author's node. */
   readonly version: Stamp
@@ -114,7 +114,7 @@ export type LogContext = Pick<LogEntry, 'node' | 'saw' | 'prev' | 'nonce'> & { r
 export type Sha256 = (input: string | Uint8Array) => string
 
 /** An entry's ID is the first 128 bits of its SHA-256, so nobody can replace its content and keep its ID. */
-export function entryIdOf(resource: string, value: Uint8Array, sha256: Sha256): string {
+export function computeEntryId(resource: string, value: Uint8Array, sha256: Sha256): string {
   return sha256(`${resource}\n${sha256(value)}`).slice(0, 32)
 }
 
@@ -125,7 +125,7 @@ export function entryIdOf(resource: string, value: Uint8Array, sha256: Sha256): 
 export function isGenuine({ key, seen, value }: RegisterRecord, sha256: Sha256): boolean {
   if (!isLogKey(key)) return true
   const { resource, id } = parseLogKey(key)
-  return value !== null && seen === noStamp && id === entryIdOf(resource, value, sha256)
+  return value !== null && seen === noStamp && id === computeEntryId(resource, value, sha256)
 }
 
 export function encodeEntry(
@@ -184,7 +184,7 @@ export function markConflicts(entries: readonly LogEntry[]): LogEntry[] {
     for (const name of entry.registers) {
       next.set(name, entry)
       const least = leastSeen.get(name)
-      const seen = seenOf(entry, name)
+      const seen = findLastSeenWrite(entry, name)
       if (least === undefined || seen < least) leastSeen.set(name, seen)
     }
     return conflict ? { ...entry, conflict } : entry
@@ -209,7 +209,7 @@ export function findOverruledSteps(entries: readonly LogEntry[]): ReadonlySet<Lo
   const lastByPerson = new Map<string, string>()
   for (const entry of entries)
     for (const name of entry.registers) {
-      const seen = seenOf(entry, name)
+      const seen = findLastSeenWrite(entry, name)
       if (entry.actor.id !== releaseActor && entry.actor.id !== banditActor) lastByPerson.set(name, entry.version)
       else if (seen < (lastByPerson.get(name) ?? '') || overruled.has(seen)) overruled.set(entry.version, entry)
     }
@@ -217,7 +217,7 @@ export function findOverruledSteps(entries: readonly LogEntry[]): ReadonlySet<Lo
 }
 
 /** Returns the newest write to a register that the author of an entry had seen, as text that sorts like its stamp. */
-function seenOf({ version, saw, life }: LogEntry, name: string): string {
+function findLastSeenWrite({ version, saw, life }: LogEntry, name: string): string {
   if (!life?.parts) return saw
   const forgottenMs = wallMsOf(version) - recentDeletionMs
   return life.parts[name] ?? life.gone?.[name] ?? forgottenMs.toString(16).padStart(12, '0')

@@ -98,8 +98,8 @@ export function* registersAt<D, T extends D & Stored>(
 ): Generator<undefined, Iterable<RegisterValue>> {
   const prefix = resourceKey(model.kind, namespace, key)
   // Read this before the first pause, because the history will not include later writes.
-  const held = model.get(namespace, key)
-  const current = new Map((held ? model.registerKeys(held) : []).map((name) => [name, collection.get(name)]))
+  const stored = model.get(namespace, key)
+  const current = new Map((stored ? model.registerKeys(stored) : []).map((name) => [name, collection.get(name)]))
   const generation = model.generation(namespace, key)
   const history: LogEntry[] = []
   for (const entry of log.entriesOf(namespace, model.kind, key)) {
@@ -111,7 +111,7 @@ export function* registersAt<D, T extends D & Stored>(
   const then = history.filter((entry) => !isLater(entry) && !overruled.has(entry))
   const since = history.filter(isLater)
   const isComplete = log.completeSinceMs() <= atMs
-  const isUnchanged = since.length === 0 && (isComplete || (held && Date.parse(held.updatedAt) <= atMs))
+  const isUnchanged = since.length === 0 && (isComplete || (stored && Date.parse(stored.updatedAt) <= atMs))
   const registers = new Map<string, RegisterValue>()
   if (then.length === 0 && !isUnchanged) {
     const [first] = since
@@ -147,12 +147,15 @@ function replacedBy<D, T extends D & Stored>(
 ): readonly RegisterValue[] {
   const { birth = '', ended = '', parts = {} } = life ?? {}
   return model
-    .split(definitionIn<D>({ namespace, key }, definition), { birth, ended })
+    .split(parseLoggedDefinition<D>({ namespace, key }, definition), { birth, ended })
     .map((register) => ({ ...register, stamp: parts[partName(register.key)] ?? stampIn(before ?? '') }))
 }
 
 /** Anyone with the mesh key could forge an entry of any shape. */
-function definitionIn<D>({ namespace, key }: Pick<LogEntry, 'namespace' | 'key'>, logged: Record<string, unknown>): D {
+function parseLoggedDefinition<D>(
+  { namespace, key }: Pick<LogEntry, 'namespace' | 'key'>,
+  logged: Record<string, unknown>,
+): D {
   return {
     ...logged,
     namespace,
@@ -183,8 +186,8 @@ function writtenBy<D, T extends D & Stored>(
 ): ReadonlyMap<string, Uint8Array | null> {
   const { after, actor } = entry
   if (!isObject(after)) return new Map()
-  const definition = definitionIn<D>(entry, after)
-  const life = entry.life ?? lifeOf(entry, history)
+  const definition = parseLoggedDefinition<D>(entry, after)
+  const life = entry.life ?? findGeneration(entry, history)
   const left = new Set(model.split(definition, life).map((register) => register.key))
   const others = othersOf(life, new Map(named.map((name) => [partName(name), left.has(name) ? definition : null])))
   const authorship = { ...life, by: actor.name, ...(others !== undefined && { others }) }
@@ -192,7 +195,7 @@ function writtenBy<D, T extends D & Stored>(
 }
 
 /** Returns the life of a change. Entries of version 0.1.0 do not store it. `history` is oldest first. */
-function lifeOf(entry: LogEntry, history: readonly LogEntry[]): Generation {
+function findGeneration(entry: LogEntry, history: readonly LogEntry[]): Generation {
   const isCreation = ({ before, after }: LogEntry) => before === null && after !== null
   const creation = isCreation(entry) ? entry : history.findLast((one) => isCreation(one) && one.version <= entry.saw)
   const birth = creation?.version ?? ''

@@ -37,7 +37,7 @@ export interface KeyHolder extends Confinement {
 }
 
 /** Returns the highest level of a key. Its role and its restrictions limit it further. */
-function levelOf({ browser, byToken }: KeyHolder): Level {
+function highestLevel({ browser, byToken }: KeyHolder): Level {
   if (byToken) return 'changes'
   return browser ? 'rules' : 'definitions'
 }
@@ -45,7 +45,7 @@ function levelOf({ browser, byToken }: KeyHolder): Level {
 export function sees(holder: KeyHolder, level: Level): boolean {
   // Server keys see all levels. Every evaluation checks this.
   if (!holder.browser && !holder.byToken) return true
-  return levels.indexOf(level) <= levels.indexOf(levelOf(holder))
+  return levels.indexOf(level) <= levels.indexOf(highestLevel(holder))
 }
 
 /**
@@ -119,13 +119,13 @@ export class Permissions {
    * environment inherits it.
    */
   flag<T extends object>(flag: T): T {
-    const view = this.within((flag as FlagLike).namespace)
-    if (!view.environments) return flag
+    const permissions = this.within((flag as FlagLike).namespace)
+    if (!permissions.environments) return flag
     const shown = this.authored(flag)
     // API keys in the audit log have a list of environments.
     const { environments } = shown as { readonly environments?: unknown }
     if (!isObject(environments)) return shown
-    const own = Object.entries(environments).filter(([name]) => view.seesEnvironment(name))
+    const own = Object.entries(environments).filter(([name]) => permissions.seesEnvironment(name))
     return { ...shown, environments: Object.fromEntries(own) } as unknown as T
   }
 
@@ -150,12 +150,12 @@ export class Permissions {
 
   /** Returns an entry of the audit log, without names for keys that see no authors. */
   entry(entry: LogEntry): LogEntry {
-    const view = this.within(entry.namespace)
-    if (view.authors) return entry
+    const permissions = this.within(entry.namespace)
+    if (permissions.authors) return entry
     const { approval } = entry
     const isByPeople = approval && 'by' in approval
-    const stops = entry.stops?.filter(({ environment }) => view.seesEnvironment(environment))
-    const reason = entry.reason === undefined ? {} : { reason: view.#withSeenEnvironments(entry.reason) }
+    const stops = entry.stops?.filter(({ environment }) => permissions.seesEnvironment(environment))
+    const reason = entry.reason === undefined ? {} : { reason: permissions.#withSeenEnvironments(entry.reason) }
     return { ...entry, ...reason, stops, actor: hiddenActor, ...(isByPeople && { approval: { ...approval, by: [] } }) }
   }
 
@@ -205,7 +205,7 @@ export class Permissions {
    * every environment inherits.
    */
   seesRegister(register: string): boolean {
-    const environment = environmentOf(register)
+    const environment = parseEnvironment(register)
     return environment === undefined || environment === defaultEnvironment || this.seesEnvironment(environment)
   }
 
@@ -213,9 +213,9 @@ export class Permissions {
    * Restores the stored flag's hidden environments to an edited copy. Throws FORBIDDEN if the edit mentions a hidden
    * environment, even with the same settings, since accepting it would confirm a guess.
    */
-  complete<T extends object>(held: object, changed: T): T {
-    const { environments: all = {}, namespace = '' } = held as FlagLike
-    if (this.within(namespace) !== this) return this.within(namespace).complete(held, changed)
+  complete<T extends object>(stored: object, changed: T): T {
+    const { environments: all = {}, namespace = '' } = stored as FlagLike
+    if (this.within(namespace) !== this) return this.within(namespace).complete(stored, changed)
     const { environments: own = {} } = changed as FlagLike
     if (!this.environments || !isObject(own)) return changed
     const named = Object.keys(own).find((name) => !this.seesEnvironment(name))
@@ -225,9 +225,9 @@ export class Permissions {
   }
 
   /** Returns an earlier version of a flag with the current settings of the hidden environments. */
-  earlier<T extends object>(held: object, version: T): T {
+  earlier<T extends object>(stored: object, version: T): T {
     if (!this.environments) return version
-    return this.complete(held, this.flag(version))
+    return this.complete(stored, this.flag(version))
   }
 
   /**
@@ -246,10 +246,10 @@ export class Permissions {
   #checkRegisters(registers: readonly string[], affected: () => readonly string[]): void {
     if (!this.environments) return
     const own = `The key is restricted to the environment ${this.environments.join(', ')}, but the request would change`
-    const outside = registers.find((register) => !this.environments?.includes(environmentOf(register) ?? ''))
+    const outside = registers.find((register) => !this.environments?.includes(parseEnvironment(register) ?? ''))
     if (outside !== undefined) {
       // Do not reveal the environment's name, which may come from the history rather than from the caller.
-      const what = environmentOf(outside) === undefined ? 'settings of all environments' : 'another environment'
+      const what = parseEnvironment(outside) === undefined ? 'settings of all environments' : 'another environment'
       const message = `${own} ${what}. Nothing was changed.`
       throw new FlagsError('FORBIDDEN', message, {
         apiAdvice: 'Use PATCH with only the properties of your environment.',
@@ -284,7 +284,7 @@ export class Permissions {
 }
 
 /** Returns the environment of a flag's register, by its name in the log. Undefined for shared properties. */
-function environmentOf(register: string): string | undefined {
+function parseEnvironment(register: string): string | undefined {
   return /^(?:switch|targeting)\|(.+)$/.exec(register)?.[1]
 }
 

@@ -43,14 +43,14 @@ export async function* savedLines(
   const markOf = (index: number) => (index === 0 ? beginning : '') + (index === records.length - 1 ? end : '')
   const count = countMark(records.length)
   const lineOf = (record: RegisterRecord, index: number) =>
-    `{${markOf(index)}${JSON.stringify({ ...read(record), ...evidenceOf(record) }).slice(1, -1)}${count}}\n`
+    `{${markOf(index)}${JSON.stringify({ ...read(record), ...toEvidence(record) }).slice(1, -1)}${count}}\n`
   for (let at = 0; at < records.length; at += linesPerPart) {
     const lines = mapInSteps(records.slice(at, at + linesPerPart), (record, i) => lineOf(record, at + i))
     yield (await yieldEvery(lines)).join('')
   }
 }
 
-function evidenceOf({ key, stamp, value }: RegisterRecord): Evidence {
+function toEvidence({ key, stamp, value }: RegisterRecord): Evidence {
   return { version: stamp, register: key, value: Buffer.from(value ?? []).toString('base64') }
 }
 

@@ -34,10 +34,10 @@ export function scheduledEntry(write: Scheduling, { atMs, registers }: Scheduled
     at: new Date(atMs).toISOString(),
     change: 'updated',
     actor: schedule,
-    reason: reasonOf(after as FlagDefinition, atMs, registers),
+    reason: describeReason(after as FlagDefinition, atMs, registers),
     before: version,
     conflict: false,
-    id: idOf(`${namespace}|${kind}|${key}|${atMs}`),
+    id: deriveId(`${namespace}|${kind}|${key}|${atMs}`),
     saw: version,
     prev: null,
     nonce: '',
@@ -45,12 +45,12 @@ export function scheduledEntry(write: Scheduling, { atMs, registers }: Scheduled
 }
 
 /** Returns 32 hex digits, like the ids of other entries. Webhooks use them to detect duplicates. */
-function idOf(name: string): string {
+function deriveId(name: string): string {
   const halves = [name, `${name}|`].map((text) => murmur128Half(encoder.encode(text)))
   return halves.flatMap(({ high, low }) => [high, low].map((part) => part.toString(16).padStart(8, '0'))).join('')
 }
 
-function reasonOf(definition: FlagDefinition, atMs: number, registers: readonly string[]): string {
+function describeReason(definition: FlagDefinition, atMs: number, registers: readonly string[]): string {
   const [register = '', ...others] = registers
   const environment = /^switch\|(.+)$/.exec(register)?.[1]
   if (environment === undefined || others.length > 0) return 'A scheduled change took effect.'

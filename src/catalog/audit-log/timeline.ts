@@ -72,7 +72,7 @@ function countBelow(places: readonly Place[], cursor: string): number {
   let high = places.length
   while (low < high) {
     const middle = (low + high) >> 1
-    if (cursorOf(places[middle] as Place) < cursor) low = middle + 1
+    if (encodeCursor(places[middle] as Place) < cursor) low = middle + 1
     else high = middle
   }
   return low
@@ -85,7 +85,7 @@ export interface TimelineQuery {
 }
 
 /** Returns a text that sorts like the entries. */
-export function cursorOf({ atMs, stamp, id }: Place): string {
+export function encodeCursor({ atMs, stamp, id }: Place): string {
   return `${atMs.toString(16).padStart(12, '0')}.${stamp}.${id}`
 }
 

@@ -25,7 +25,7 @@ export interface DefinitionParserDeps extends Pick<BatchDeps, 'now'> {
 }
 
 interface ParseOptions {
-  readonly view: Permissions
+  readonly permissions: Permissions
   readonly keepUnset?: boolean | undefined
   readonly parsed?: ParseCache | undefined
 }
@@ -38,24 +38,24 @@ export function definitionParser<D extends Definition, T extends D & Stored>(
   { ruleset, settingsVersion, now }: DefinitionParserDeps,
   model: ResourceModel<D, T>,
   defaultNamespace: string,
-  { view, keepUnset: keepsUnset, parsed = new Map() }: ParseOptions,
+  { permissions, keepUnset: keepsUnset, parsed = new Map() }: ParseOptions,
 ): (sent: unknown) => ParsedDefinition<D> {
   return (sent) => {
-    const namespace = namespaceOf(sent) ?? defaultNamespace
+    const namespace = readNamespace(sent) ?? defaultNamespace
     const key = isObject(sent) && typeof sent.key === 'string' ? sent.key : ''
     const id = resourceKey(model.kind, namespace, key)
     const stored = model.get(namespace, key)
     const basis = `${stored?.version} ${settingsVersion()} ${ruleset.startingOff(namespace)}`
     const known = parsed.get(id)
     if (known?.basis === basis && sameJson(known.sent, sent)) return known as ParsedDefinition<D>
-    const seen = stored && view.flag(stored)
+    const seen = stored && permissions.flag(stored)
     const body =
       keepsUnset && seen && isObject(sent) && model.kind === 'flag'
         ? keepUnset(sent, seen as unknown as FlagDefinition, now().wallMs)
         : sent
     const own = parseOver(model, namespace, body, seen)
     // Keeps the environments that the key does not see.
-    const definition = model.settle(stored ? view.complete(stored, own) : own)
+    const definition = model.settle(stored ? permissions.complete(stored, own) : own)
     const result = { definition, warnings: model.ignored(body, definition, stored), sent, basis }
     parsed.set(id, result)
     return result
@@ -77,7 +77,7 @@ export function parseOver<D, T extends D & Stored>(
   }
 }
 
-export function namespaceOf(body: unknown): string | undefined {
+export function readNamespace(body: unknown): string | undefined {
   const namespace = (body as { namespace?: unknown } | null)?.namespace
   return typeof namespace === 'string' ? namespace : undefined
 }

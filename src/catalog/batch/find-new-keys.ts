@@ -2,7 +2,7 @@ import { isObject } from '../../base/is-object.ts'
 import { resourceKey } from '../../base/register-keys.ts'
 import type { Existing } from '../../evaluation/compile/check/check-references.ts'
 import { findNewKey } from '../model/former-definition.ts'
-import { namespaceOf } from './definition-parser.ts'
+import { readNamespace } from './definition-parser.ts'
 
 export interface NewKey {
   readonly former: string
@@ -16,12 +16,12 @@ export function findNewKeys(
   bodies: readonly unknown[],
   namespace: string,
 ): Map<number, NewKey> {
-  const idOf = (body: unknown, key: unknown) => resourceKey('flag', namespaceOf(body) ?? namespace, String(key))
+  const idOf = (body: unknown, key: unknown) => resourceKey('flag', readNamespace(body) ?? namespace, String(key))
   const found = new Map<number, NewKey>()
   let taken: Set<string> | undefined
   for (const [index, body] of bodies.entries()) {
     if (!isObject(body)) continue
-    const key = findNewKey(ruleset, namespaceOf(body) ?? namespace, body.key, body)
+    const key = findNewKey(ruleset, readNamespace(body) ?? namespace, body.key, body)
     if (key === undefined) continue
     taken ??= new Set(bodies.filter(isObject).map((one) => idOf(one, one.key)))
     if (!taken.has(idOf(body, key))) found.set(index, { former: String(body.key), body: { ...body, key } })

@@ -24,11 +24,11 @@ interface Skipping {
 export function keptBy({ flags, segments, namespace, keys = [], written }: Skipping, stored: DefinitionSource) {
   const bare = keys.map((key) => ({ key }))
   const named = [
-    ...[...flags, ...bare].flatMap((body) => nameOf('flag', body, namespace)),
-    ...[...segments, ...bare].flatMap((body) => nameOf('segment', body, namespace)),
+    ...[...flags, ...bare].flatMap((body) => readReference('flag', body, namespace)),
+    ...[...segments, ...bare].flatMap((body) => readReference('segment', body, namespace)),
   ]
   const left = named.filter((name) => !written.has(resourceKey(...name)))
-  const definitions = definitionsIn(new Set(left.map(([, home]) => home)), stored)
+  const definitions = listDefinitions(new Set(left.map(([, home]) => home)), stored)
   const kept = new Set<string>()
   for (let next = left.pop(); next; next = left.pop()) {
     const [, home] = next
@@ -43,12 +43,12 @@ export function keptBy({ flags, segments, namespace, keys = [], written }: Skipp
   return kept
 }
 
-function nameOf(kind: Reference[0], body: unknown, namespace: string): Reference[] {
+function readReference(kind: Reference[0], body: unknown, namespace: string): Reference[] {
   const { key, namespace: own = namespace } = isObject(body) ? body : {}
   return typeof key === 'string' && typeof own === 'string' ? [[kind, own, key]] : []
 }
 
-function definitionsIn(namespaces: ReadonlySet<string>, stored: DefinitionSource) {
+function listDefinitions(namespaces: ReadonlySet<string>, stored: DefinitionSource) {
   const found = new Map<string, FlagDefinition | SegmentDefinition>()
   for (const namespace of namespaces) {
     for (const flag of stored.flags(namespace)) found.set(resourceKey('flag', namespace, flag.key), flag)

@@ -43,7 +43,7 @@ export async function patchFlags(
   { namespace, patches: sent, from }: FlagPatches,
   options: WriteOptions,
 ): Promise<BatchWritten> {
-  const { view } = options
+  const { permissions } = options
   const environment = resolveEnvironment(ruleset, options, Object.values(sent))
   const scope = { ...options, namespace, environment }
   const current = byCurrentKeys(ruleset, scope, sent)
@@ -53,9 +53,13 @@ export async function patchFlags(
   const revisions = [...patches].map(([key, patch]): Revision => {
     const revise = (stored: object | undefined) => {
       // Throws if the flag does not exist.
-      const draft = flags.draft(namespace, { key, patch: copy ? {} : environmentPatch(environment, patch ?? {}) }, view)
+      const draft = flags.draft(
+        namespace,
+        { key, patch: copy ? {} : environmentPatch(environment, patch ?? {}) },
+        permissions,
+      )
       warnings.push(...placed('flags', key, draft.ignored))
-      return patch && view.complete(stored ?? {}, copy?.(draft.definition) ?? draft.definition)
+      return patch && permissions.complete(stored ?? {}, copy?.(draft.definition) ?? draft.definition)
     }
     return { kind: 'flag', namespace, key, revise }
   })
@@ -87,13 +91,13 @@ function planPatches(ruleset: Ruleset, scope: Scope, patches: Patches): Edits {
 }
 
 function planCopy(ruleset: Ruleset, scope: Scope, selected: Patches, from: string): Edits {
-  const { namespace, view, environment: to = defaultEnvironment } = scope
+  const { namespace, permissions, environment: to = defaultEnvironment } = scope
   const exists = (name: string) => ruleset.environment(namespace, name) === name
   if (from === to) throw rejection('MALFORMED', 'query.from', `must differ from the environment that changes, ${to}`)
   const filled = selected.entries().find(([, patch]) => patch === null || Object.keys(patch).length > 0)
   if (filled) throw rejection('MALFORMED', filled[0], 'must be {}, because `from` copies the settings')
   // A key sees no settings of other environments, so a copy from or to one of them would be wrong.
-  view.checkEnvironments([from, to].filter((name) => name !== defaultEnvironment))
+  permissions.checkEnvironments([from, to].filter((name) => name !== defaultEnvironment))
   // A misspelled environment would otherwise have the settings of `default`.
   if (!exists(from)) throw rejection('INVALID', 'query.from', `names "${from}", for which no flag has settings`)
   const named = namedByRequest(ruleset, scope)

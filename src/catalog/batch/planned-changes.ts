@@ -24,7 +24,7 @@ export interface ShownPlan {
 }
 
 /** Returns the changes for the report of a dry run as the key sees them, the deletions first. */
-export function* planShown(changes: ChangeSummary, view: Permissions | undefined): Steps<ShownPlan> {
+export function* planShown(changes: ChangeSummary, permissions: Permissions | undefined): Steps<ShownPlan> {
   const planned: DetailedChange[] = []
   const all = changes.list()
   const isDeletion = ({ after }: ResourceChange) => after === null
@@ -37,7 +37,7 @@ export function* planShown(changes: ChangeSummary, view: Permissions | undefined
     yield
   }
   const left = all.length - planned.length
-  return { changes: shownChanges(planned, view), ...(left > 0 && { changesLeftOut: left }) }
+  return { changes: shownChanges(planned, permissions), ...(left > 0 && { changesLeftOut: left }) }
 }
 
 /**
@@ -46,10 +46,11 @@ export function* planShown(changes: ChangeSummary, view: Permissions | undefined
  */
 export function shownChanges(
   changes: readonly DetailedChange[],
-  view: Permissions | undefined,
+  permissions: Permissions | undefined,
 ): readonly DetailedChange[] {
   let left = definitionCharactersMax
-  const seen = (definition: object | undefined) => definition && (view ? view.flag(definition) : definition)
+  const seen = (definition: object | undefined) =>
+    definition && (permissions ? permissions.flag(definition) : definition)
   return changes.map(({ before, after, ...change }) => {
     if (left > 0) left -= JSON.stringify([before, after]).length
     return left > 0 ? { ...change, before: seen(before), after: seen(after) } : change

@@ -8,7 +8,7 @@ import type { Ruleset } from '../../evaluation/ruleset/ruleset.ts'
 import type { Actor, LogEntry } from '../audit-log/log-entry.ts'
 import type { ResourceChange } from '../model/resource-change.ts'
 import type { WritePolicies } from '../writes/policies.ts'
-import { affects, allSettingsIn, segmentsBehind } from '../writes/protected-effects.ts'
+import { affects, collectSettings, segmentsBehind } from '../writes/protected-effects.ts'
 
 export interface RecentUndoDeps {
   readonly policies: WritePolicies
@@ -45,8 +45,8 @@ export function isRecentUndo(
   const isSame = (one: unknown, other: unknown) =>
     names.every((name) =>
       sameJson(
-        allSettingsIn(withoutStepTimes(one as FlagDefinition), name),
-        allSettingsIn(withoutStepTimes(other as FlagDefinition), name),
+        collectSettings(withoutStepTimes(one as FlagDefinition), name),
+        collectSettings(withoutStepTimes(other as FlagDefinition), name),
       ),
     )
   // While no active flag uses a segment, it can change without approval.

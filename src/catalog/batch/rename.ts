@@ -34,7 +34,7 @@ export async function renameFlag(
   { namespace, key, to }: Renaming,
   options: WriteOptions,
 ): Promise<BatchWritten> {
-  options.view.checkWrite(namespace, ['definition'])
+  options.permissions.checkWrite(namespace, ['definition'])
 
   const flag = ruleset.flag(namespace, key)
   if (!flag) throw notThere('flag', key)
@@ -47,10 +47,10 @@ export async function renameFlag(
     throw new FlagsError('ALREADY_EXISTS', `There is already a flag "${to}". Nothing was changed.`)
   const renamed = withNewKey(withoutProvenance(flag), key, to) as FlagDefinition
 
-  const forward = (held: object | undefined) =>
-    held && forwarding(held as FlagDefinition, renamed, ruleset.startingOff(namespace))
-  const follow = (held: object | undefined) =>
-    renamedTo(held as FlagDefinition) === key ? forward(held) : held && withRenamedReferences(held, key, to)
+  const forward = (stored: object | undefined) =>
+    stored && forwarding(stored as FlagDefinition, renamed, ruleset.startingOff(namespace))
+  const follow = (stored: object | undefined) =>
+    renamedTo(stored as FlagDefinition) === key ? forward(stored) : stored && withRenamedReferences(stored, key, to)
   const revisions: Revision[] = [
     { kind: 'flag', namespace, key: to, revise: () => renamed },
     { kind: 'flag', namespace, key, revise: forward },

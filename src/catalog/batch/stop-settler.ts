@@ -47,7 +47,7 @@ export class StopSettler {
   /** Stores the switches that stops override, and deletes stops without effect. Does nothing if another node has. */
   settle(namespace: string, key: string, actor: Actor): Promise<void> {
     // Every node would make the same repair, so it needs no turn.
-    const request = { kind: 'repair', actor, view: unrestricted, ack: { ack: 'none' } } as const
+    const request = { kind: 'repair', actor, permissions: unrestricted, ack: { ack: 'none' } } as const
     return this.#deps.write(request, (options) => this.#settle(namespace, key, options))
   }
 
@@ -58,7 +58,7 @@ export class StopSettler {
     const stop = ruleset.stops(namespace, key).findLast(({ action }) => action === 'off')
     if (stop && isOverridden()) {
       const reason = `A concurrent write would have turned the flag on. It stays off, because ${withoutAuthor(stop)}.`
-      const revise = (held: object | undefined) => (isOverridden() ? held : undefined)
+      const revise = (stored: object | undefined) => (isOverridden() ? stored : undefined)
       const intentOf = () => ({ repairs: true })
       await applyBatch([{ kind: 'flag', namespace, key, revise }], { ...options, reason, change: 'updated', intentOf })
     }
@@ -95,10 +95,12 @@ export class StopSettler {
 
   #isOutdatedName(namespace: string, key: string): boolean {
     const { ruleset } = this.#deps
-    const held = ruleset.flag(namespace, key)
+    const stored = ruleset.flag(namespace, key)
     const wanted = this.#forwarding(namespace, key)
-    if (!held || !wanted) return false
-    return ruleset.stops(namespace, key).length > 0 || canonicalJson(withoutProvenance(held)) !== canonicalJson(wanted)
+    if (!stored || !wanted) return false
+    return (
+      ruleset.stops(namespace, key).length > 0 || canonicalJson(withoutProvenance(stored)) !== canonicalJson(wanted)
+    )
   }
 
   /** Moves the stops of a former key to its flag, and lets it serve that flag again. */
@@ -109,7 +111,7 @@ export class StopSettler {
     const stop = ruleset.stops(namespace, key).at(-1)
     const isDue = () => this.#renamed(namespace, key)?.key === current && this.#isOutdatedName(namespace, key)
     const revisions: Revision[] = [
-      { kind: 'flag', namespace, key: current, revise: (held) => (isDue() ? held : undefined) },
+      { kind: 'flag', namespace, key: current, revise: (stored) => (isDue() ? stored : undefined) },
       { kind: 'flag', namespace, key, revise: () => (isDue() ? this.#forwarding(namespace, key) : undefined) },
     ]
     await applyBatch(revisions, {

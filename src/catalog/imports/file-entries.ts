@@ -3,7 +3,7 @@ import { FlagsError } from '../../base/errors.ts'
 import { isObject } from '../../base/is-object.ts'
 import type { Steps } from '../../base/pauses/steps.ts'
 import type { FlagDefinition, SegmentDefinition } from '../../evaluation/model/model.ts'
-import { namespaceOf, parseOver } from '../batch/definition-parser.ts'
+import { parseOver, readNamespace } from '../batch/definition-parser.ts'
 import { findNewKeys } from '../batch/find-new-keys.ts'
 import { withImpliedAlgorithms } from '../model/named-algorithms.ts'
 import { withoutProvenance } from '../model/resource-change.ts'
@@ -32,11 +32,11 @@ export function* readFileFlags(
   for (const [index, body] of bodies.entries()) {
     yield
     if (!isObject(body)) continue
-    const namespace = namespaceOf(body) ?? request.namespace
+    const namespace = readNamespace(body) ?? request.namespace
     const renamed = newKeys.get(index)
     const current = renamed?.body ?? body
     const flag = ruleset.flag(namespace, String(current.key))
-    const stored = flag && request.view.flag(withoutProvenance(flag))
+    const stored = flag && request.permissions.flag(withoutProvenance(flag))
     const parsed = isWanted(stored) && unlessInvalid(() => parseOver(registers.flags, namespace, current, stored))
     if (!parsed) continue
     const definition = withImpliedAlgorithms(renamed ? withSalt(parsed, renamed.former) : parsed, stored)
@@ -54,7 +54,7 @@ export function* readFileSegments(
   for (const [index, body] of bodies.entries()) {
     yield
     if (!isObject(body)) continue
-    const namespace = namespaceOf(body) ?? request.namespace
+    const namespace = readNamespace(body) ?? request.namespace
     const definition = unlessInvalid(() => segments.draft(namespace, { body }).definition)
     const stored = segments.get(namespace, String(body.key))
     if (definition) entries.push({ index, body, definition, stored: stored && withoutProvenance(stored) })

@@ -69,7 +69,7 @@ export function* mergeEnvironments(
     if (merged.has(index) || !request.coverage) continue
     const flag = redirect(body as FlagDefinition, request.namespace)
     // This names the declared environments, as every merged flag does.
-    flags[index] = request.view.flag(withOwnSwitches(flag, declaredEnvironments(ruleset)))
+    flags[index] = request.permissions.flag(withOwnSwitches(flag, declaredEnvironments(ruleset)))
   }
   for (const [{ index, body, definition }, merge] of merges) {
     yield

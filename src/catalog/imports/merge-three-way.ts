@@ -8,12 +8,12 @@ import { defaultEnvironment } from '../../evaluation/model/effective-settings.ts
 import { currentKey, renamedTo } from '../../evaluation/model/former-key.ts'
 import type { Flag, FlagDefinition, SegmentDefinition } from '../../evaluation/model/model.ts'
 import { sameJson } from '../../evaluation/model/values/same-json.ts'
-import { namespaceOf } from '../batch/definition-parser.ts'
+import { readNamespace } from '../batch/definition-parser.ts'
 import type { Sections } from '../batch/document-sections.ts'
 import { differences, differenceText } from '../model/document-diff.ts'
 import { withNamedAlgorithms } from '../model/named-algorithms.ts'
 import { isInitialized } from '../writes/declared-environments.ts'
-import { idOf, within } from '../writes/pending-write.ts'
+import { resourceId, within } from '../writes/pending-write.ts'
 import type { Base } from './applied-bases.ts'
 import { AppliedBases } from './applied-bases.ts'
 import type { FileEntry } from './file-entries.ts'
@@ -33,14 +33,14 @@ export function* mergeThreeWay(catalog: ImportCatalog, file: Sections, request: 
   // The import reports an invalid definition, which must not look like a deleted one.
   const isValid = flagEntries.length === flags.length && segmentEntries.length === segments.length
   if (request.mode === 'replace' && isValid) {
-    const named = [...file.flags, ...file.segments].map((body) => namespaceOf(body) ?? request.namespace)
+    const named = [...file.flags, ...file.segments].map((body) => readNamespace(body) ?? request.namespace)
     for (const namespace of new Set(named.length > 0 ? named : [request.namespace])) {
-      request.view.checkWrite(namespace)
+      request.permissions.checkWrite(namespace)
       const stored = yield* catalog.exportDocument([namespace])
       flags.push(
         ...(yield* merge.findSurvivors(
           'flag',
-          stored.flags.map((flag) => withNamedAlgorithms(request.view.flag(flag))),
+          stored.flags.map((flag) => withNamedAlgorithms(request.permissions.flag(flag))),
         )),
       )
       segments.push(...(yield* merge.findSurvivors('segment', stored.segments)))
@@ -92,10 +92,10 @@ class ThreeWayMerge {
     for (const stored of definitions) {
       yield
       const resource = { kind, namespace: stored.namespace, key: stored.key }
-      if (this.#inFile.has(idOf(resource))) continue
-      const base = this.bases.get(idOf(resource))
+      if (this.#inFile.has(resourceId(resource))) continue
+      const base = this.bases.get(resourceId(resource))
       // The base of a former key has moved to its flag.
-      if (!base || this.bases.isChanging(idOf(resource))) {
+      if (!base || this.bases.isChanging(resourceId(resource))) {
         this.#note(this.drift, resource, { path: '', cluster: 'created' })
         survivors.push(stored)
         continue
@@ -103,7 +103,7 @@ class ThreeWayMerge {
       const isChanged = (yield* findClusterChanges(stored, base, this.bases)).size > 0
       if (isChanged && !this.#fileWins(resource, { path: '', file: 'deleted', cluster: 'changed' }))
         survivors.push(stored)
-      this.bases.set(idOf(resource), undefined)
+      this.bases.set(resourceId(resource), undefined)
     }
     return survivors
   }
@@ -113,8 +113,8 @@ class ThreeWayMerge {
     const applied = yield* createBase(entry, this.bases)
     const before = this.#takeBase(resource)
     const after = new Map([...(before ?? [])].filter(([path]) => !this.#speaksFor(body, path)).concat([...applied]))
-    this.#inFile.add(idOf(resource))
-    this.bases.set(idOf(resource), after)
+    this.#inFile.add(resourceId(resource))
+    this.bases.set(resourceId(resource), after)
     if (!stored) {
       if (!before) return body
       const isChanged = [...before.keys(), ...after.keys()].some((path) => hasFileChanged(path, before, after))
@@ -123,7 +123,7 @@ class ThreeWayMerge {
         this.excluded.set(body, undefined)
       return body
     }
-    this.#request.view.checkEnvironments(Object.keys(environmentsOf(body)))
+    this.#request.permissions.checkEnvironments(Object.keys(environmentsOf(body)))
     const { changed, drift, conflicts } = yield* mergeSettings({ definition, stored }, { before, after }, this.bases)
     const taken = [...changed]
     for (const divergence of [...drift, ...conflicts]) {
@@ -140,7 +140,7 @@ class ThreeWayMerge {
   /** A renamed flag takes over the base of its former key. */
   #takeBase(resource: Resource): Base | undefined {
     const { kind, namespace, key } = resource
-    const own = this.bases.get(idOf(resource))
+    const own = this.bases.get(resourceId(resource))
     if (own || kind !== 'flag') return own
     const ruleset = this.#ruleset
     const byCurrentKey = this.#formerFlags.getOrInsertComputed(namespace, () =>
@@ -161,7 +161,7 @@ class ThreeWayMerge {
   #speaksFor(body: object, path: string): boolean {
     const { environment } = placeOf(path)
     if (environment === undefined || Object.hasOwn(environmentsOf(body), environment)) return true
-    return !isInitialized(this.#ruleset) && this.#request.view.seesEnvironment(environment)
+    return !isInitialized(this.#ruleset) && this.#request.permissions.seesEnvironment(environment)
   }
 
   #endsHold({ kind, namespace, key }: Resource, { path }: Divergence): boolean {

@@ -1,5 +1,5 @@
 import type { Steps } from '../../base/pauses/steps.ts'
-import { namespaceOf } from '../batch/definition-parser.ts'
+import { readNamespace } from '../batch/definition-parser.ts'
 import { documentSections } from '../batch/document-sections.ts'
 import { mergeEnvironments } from './merge-environments.ts'
 import { mergeThreeWay } from './merge-three-way.ts'
@@ -14,6 +14,6 @@ export function* prepareImport(catalog: ImportCatalog, file: unknown, request: I
   if (!request.threeWay && !request.coverage && request.environment === undefined) return { document }
   // Both merges reveal stored definitions.
   for (const body of [...document.flags, ...document.segments])
-    request.view.checkWrite(namespaceOf(body) ?? request.namespace)
+    request.permissions.checkWrite(readNamespace(body) ?? request.namespace)
   return yield* (request.threeWay ? mergeThreeWay : mergeEnvironments)(catalog, document, request)
 }

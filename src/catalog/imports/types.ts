@@ -11,7 +11,7 @@ export type ImportCatalog = Pick<Catalog, 'ruleset' | 'segments' | 'registers' |
 export interface ImportRequest extends ImportScope, ThreeWayOptions {
   readonly namespace: string
   readonly mode: 'merge' | 'replace'
-  readonly view: Permissions
+  readonly permissions: Permissions
   readonly threeWay?: boolean
 }
 

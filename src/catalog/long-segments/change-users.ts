@@ -32,13 +32,13 @@ export async function changeUsers(
   options: WriteOptions,
 ): Promise<ChangedUsers> {
   const { namespace, key } = named
-  const held = deps.ruleset.segment(namespace, key)
-  const hasParts = held !== undefined && partKeysOf(held).length > 0
+  const stored = deps.ruleset.segment(namespace, key)
+  const hasParts = stored !== undefined && partKeysOf(stored).length > 0
   // The store hides a segment that is itself a part.
   const getsParts = () =>
-    held &&
+    stored &&
     deps.segments.get(namespace, key) &&
-    canGetParts(held, change.add, (part) => deps.ruleset.segment(namespace, part))
+    canGetParts(stored, change.add, (part) => deps.ruleset.segment(namespace, part))
   if (hasParts || getsParts()) {
     try {
       return await changeParts(deps, named, change, options)
@@ -69,25 +69,25 @@ async function changeParts(
   )
   const written = await registers.applyBatch(revisions, { ...withoutPreconditions(options), change: 'updated' })
   const { value: report, changes, replication } = written
-  const held = read(key)
-  if (!held) throw new FlagsError('NOT_FOUND', `Another write has deleted the segment "${key}".`)
+  const stored = read(key)
+  if (!stored) throw new FlagsError('NOT_FOUND', `Another write has deleted the segment "${key}".`)
   const withoutUsers = (name: string) => {
     const part = read(name)
     return part && { ...part, included: [] }
   }
-  const { included: _, ...rest } = joinParts(held, withoutUsers)
+  const { included: _, ...rest } = joinParts(stored, withoutUsers)
   const value = { ...rest, version: versionOf() }
-  return { value, created: false, ignored: report.warnings, isWhole: false, changes, replication }
+  return { value, created: false, warnings: report.warnings, isWhole: false, changes, replication }
 }
 
 /** Returns the parts that change, and the segment if it gets more parts. */
 function changedBodies(
-  held: Segment,
+  stored: Segment,
   read: (key: string) => Segment | undefined,
   change: UsersChange,
 ): ReadonlyMap<string, SegmentBody> {
-  const { key, included: own = [] } = held
-  const parts = partKeysOf(held).map(read)
+  const { key, included: own = [] } = stored
+  const parts = partKeysOf(stored).map(read)
   const before = parts.map((part) => part?.included ?? [])
   // A segment without parts has the users itself.
   const lists = withUsers(before, { ...change, add: [...own, ...change.add] })
@@ -96,6 +96,6 @@ function changedBodies(
     const name = partKeyOf(key, index)
     if (included !== before[index] || !parts[index]) bodies.set(name, { key: name, included })
   }
-  if (lists.length > parts.length || own.length > 0) bodies.set(key, withParts(withoutProvenance(held), lists.length))
+  if (lists.length > parts.length || own.length > 0) bodies.set(key, withParts(withoutProvenance(stored), lists.length))
   return bodies
 }

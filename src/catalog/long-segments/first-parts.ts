@@ -2,7 +2,7 @@ import { type ErrorCode, FlagsError } from '../../base/errors.ts'
 import { isObject } from '../../base/is-object.ts'
 import type { Segment } from '../../evaluation/model/model.ts'
 import { partKeyOf, partKeysOf } from '../../evaluation/model/part-keys.ts'
-import { charactersOf, newListsMax } from '../model/user-lists.ts'
+import { countCharacters, newListsMax } from '../model/user-lists.ts'
 
 /*
  * A long list gets parts when few of its users change, because the audit log and each client receive everything that a
@@ -22,7 +22,7 @@ export function canGetParts(
   added: readonly string[],
   read: (key: string) => Segment | undefined,
 ): boolean {
-  if (charactersOf(included) < partedCharactersMin) return false
+  if (countCharacters(included) < partedCharactersMin) return false
   return partKeys(key, newListsMax([...included, ...added])).every((part) => !read(part))
 }
 
@@ -31,11 +31,11 @@ function partKeys(key: string, count: number): readonly string[] {
 }
 
 /** Returns whether a body adds or removes few users of a list. Parts could not store a user twice. */
-export function changesFewUsers(held: Segment, body: unknown): boolean {
+export function changesFewUsers(stored: Segment, body: unknown): boolean {
   if (!isObject(body) || !Array.isArray(body.included) || partKeysOf(body).length > 0) return false
   const users = new Set<unknown>(body.included)
   if (users.size < body.included.length || !body.included.every((user) => typeof user === 'string')) return false
-  const { size } = users.symmetricDifference(new Set(held.included))
+  const { size } = users.symmetricDifference(new Set(stored.included))
   return size > 0 && size <= changedShareMax * users.size
 }
 

@@ -4,7 +4,7 @@ import { partKeyOf, partKeysOf } from '../../evaluation/model/part-keys.ts'
 import type { ChangedDefinitions, LogPage, LogQuery, LogReader } from '../audit-log/change-log.ts'
 import type { LogEntry } from '../audit-log/log-entry.ts'
 import { decodeReplaced } from '../audit-log/replaced-definition.ts'
-import { collectUsers, wholeKeyOf, withoutParts } from '../model/segment-parts.ts'
+import { collectUsers, findWholeKey, withoutParts } from '../model/segment-parts.ts'
 
 /** The stored segments, including parts. */
 export interface StoredSegments {
@@ -13,20 +13,20 @@ export interface StoredSegments {
 }
 
 /** Returns the key of the segment that has or had this part, or the key itself if it is not a part. */
-export function ownerOf(
+export function findOwner(
   { kind, namespace, key }: Pick<LogEntry, 'namespace' | 'kind' | 'key'>,
   { get, history }: StoredSegments,
 ): string {
   if (kind !== 'segment') return key
-  const owner = wholeKeyOf(key, (name) => get(namespace, name))
+  const owner = findWholeKey(key, (name) => get(namespace, name))
   if (owner !== key) return owner
-  return wholeKeyOf(key, (name) =>
-    definitionsIn(history(namespace, name)).find((earlier) => partKeysOf(earlier).includes(key)),
+  return findWholeKey(key, (name) =>
+    listDefinitions(history(namespace, name)).find((earlier) => partKeysOf(earlier).includes(key)),
   )
 }
 
 /** Returns the definitions of a history, the newest first, including the one whose own entry has expired. */
-export function definitionsIn(history: readonly LogEntry[]): readonly SegmentDefinition[] {
+export function listDefinitions(history: readonly LogEntry[]): readonly SegmentDefinition[] {
   const oldest = history.at(-1)
   const replaced = oldest?.replaced && { key: oldest.key, after: decodeReplaced(oldest.replaced, oldest.after) }
   const versions = replaced ? [...history, replaced] : history
@@ -96,14 +96,14 @@ export function withWholeEntries(log: LogReader, stored: StoredSegments): LogRea
   /** Returns undefined for further parts of the same write. */
   function whole(entry: LogEntry): LogEntry | undefined {
     if (entry.kind !== 'segment') return entry
-    const key = ownerOf(entry, stored)
+    const key = findOwner(entry, stored)
     for (let index = -1, one = key; one !== entry.key; one = partKeyOf(key, ++index))
       if (log.registerOf({ ...entry, key: one })) return undefined
     return wholeEntry(entry, key)
   }
 
   /** Returns the entries of one write about a segment and its parts. */
-  function entriesOf({ part: _, ...write }: LogEntry): readonly LogEntry[] {
+  function findRelatedEntries({ part: _, ...write }: LogEntry): readonly LogEntry[] {
     const { namespace, key } = write
     const found: LogEntry[] = []
     for (let index = -1, one = key; ; one = partKeyOf(key, ++index)) {
@@ -135,7 +135,7 @@ export function withWholeEntries(log: LogReader, stored: StoredSegments): LogRea
     definitionsOf(entry) {
       // A scheduled change is not stored. It names the write that scheduled it.
       const isStored = entry.kind === 'segment' && entry.before !== entry.version
-      const entries = isStored ? entriesOf(entry) : []
+      const entries = isStored ? findRelatedEntries(entry) : []
       if (entries.every(({ key }) => key === entry.key)) return { before: definitionBefore(entry), after: entry.after }
       const isExpired = entries.some((one) => one.before !== null && log.definitionBefore(one) === null)
       return joinChanges(entry.key, entries.map(log.definitionsOf), isExpired)

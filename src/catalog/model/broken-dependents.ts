@@ -17,18 +17,18 @@ type Varied = Pick<FlagDefinition, 'namespace' | 'key' | 'variations'>
  * Warns about flags that require a variation that is being removed or renamed, since they would fall back to their off
  * variation for everyone.
  */
-export function brokenBy(source: DefinitionSource, before: Varied, after: Varied, view?: FlagView): Warning[] {
+export function brokenBy(source: DefinitionSource, before: Varied, after: Varied, permissions?: FlagView): Warning[] {
   // Searching all flags would double the time of each write.
   if (hasAll(before, after)) return []
   const dependents = flagsThatName(source, after.namespace, after.key)
-  return dependentWarnings(after, view ? dependents.map((flag) => view.flag(flag)) : dependents)
+  return dependentWarnings(after, permissions ? dependents.map((flag) => permissions.flag(flag)) : dependents)
 }
 
 /** The same for several changes, which can include the dependents. Paths start with the key, as for imports. */
 export function brokenByAll(
   source: DefinitionSource,
   changes: readonly ResourceChange[],
-  view: FlagView,
+  permissions: FlagView,
 ): readonly Warning[] {
   const flags = changes.filter(({ kind }) => kind === 'flag') as readonly {
     readonly before: FlagDefinition | null
@@ -48,7 +48,9 @@ export function brokenByAll(
       ...flags.flatMap(({ namespace, after }) => (after && namespace === name ? [after] : [])),
     ],
   }
-  return removing.flatMap(({ key, before, after }) => placed('flags', key, brokenBy(result, before, after, view)))
+  return removing.flatMap(({ key, before, after }) =>
+    placed('flags', key, brokenBy(result, before, after, permissions)),
+  )
 }
 
 /** Returns warnings whose paths start with the key of the resource. */

@@ -3,7 +3,7 @@ import type { Flag, Segment } from '../../evaluation/model/model.ts'
 import { sameJson } from '../../evaluation/model/values/same-json.ts'
 import type { BatchReport, ResourceChange } from './resource-change.ts'
 import { withoutProvenance } from './resource-change.ts'
-import { joinParts, type ReadSegment, wholeKeyOf } from './segment-parts.ts'
+import { findWholeKey, joinParts, type ReadSegment } from './segment-parts.ts'
 
 type Resource = Pick<ResourceChange, 'kind' | 'namespace' | 'key'>
 
@@ -62,14 +62,14 @@ export class ChangeSummary {
       const id = resourceKey(kind, namespace, key)
       if (found.has(id)) continue
       found.add(id)
-      const held = this.#stored(namespace, key) ?? null
-      yield this.#changes.get(id) ?? { kind, namespace, key, before: held, after: held }
+      const stored = this.#stored(namespace, key) ?? null
+      yield this.#changes.get(id) ?? { kind, namespace, key, before: stored, after: stored }
     }
   }
 
   #keyOf({ kind, namespace, key }: Resource): string {
     if (kind === 'flag') return key
-    return wholeKeyOf(key, (one) => this.#find(namespace, one) ?? this.#stored(namespace, one))
+    return findWholeKey(key, (one) => this.#find(namespace, one) ?? this.#stored(namespace, one))
   }
 
   #find(namespace: string, key: string): Segment | undefined {

@@ -26,7 +26,7 @@ const emptySettings: Readonly<Record<string, unknown>> = { overrides: {}, rules:
  * Returns the environment of a PUT, from the query or from a body that `GET …?environment=NAME` has returned. Returns
  * undefined for a whole flag. Throws MALFORMED if they differ.
  */
-export function viewedIn(body: unknown, asked: string | undefined): string | undefined {
+export function findViewedEnvironment(body: unknown, asked: string | undefined): string | undefined {
   const named = isObject(body) ? body.environment : undefined
   if (named !== undefined && asked !== undefined && named !== asked) {
     throw malformed('environment', `is ${JSON.stringify(named)}, but the query has "${asked}"`)
@@ -41,13 +41,13 @@ export function viewedIn(body: unknown, asked: string | undefined): string | und
  * overrides alone or the flag as seen in that environment. Missing settings, and settings equal to inherited ones, are
  * inherited. Throws MALFORMED.
  */
-export function environmentReplaced(environment: string, body: unknown): (held: Flag) => unknown {
+export function environmentReplaced(environment: string, body: unknown): (stored: Flag) => unknown {
   if (!isObject(body)) throw malformed('', 'must be an object with the settings of the environment')
   const isView = body.environment !== undefined
-  return (held) => {
-    checkShared(held, body)
-    const own = ownSettings(held.environments, environment) as Record<string, unknown>
-    const inherited: Record<string, unknown> = { ...held }
+  return (stored) => {
+    checkShared(stored, body)
+    const own = ownSettings(stored.environments, environment) as Record<string, unknown>
+    const inherited: Record<string, unknown> = { ...stored }
     const settings: Record<string, unknown> = {}
     for (const [name, value] of Object.entries(body)) {
       if (addedByServer.has(name) || identity.has(name) || shared.has(name)) continue
@@ -64,13 +64,13 @@ export function environmentReplaced(environment: string, body: unknown): (held: 
     const named = Object.fromEntries(Object.entries(body).filter(([name]) => identity.has(name)))
     if (environment !== defaultEnvironment) {
       return {
-        ...held,
+        ...stored,
         ...named,
-        environments: { ...held.environments, [environment]: settings as EnvironmentSettings },
+        environments: { ...stored.environments, [environment]: settings as EnvironmentSettings },
       }
     }
-    const common = Object.entries(held).filter(([name]) => shared.has(name) || identity.has(name))
-    return { ...Object.fromEntries(common), ...named, environments: held.environments, ...settings }
+    const common = Object.entries(stored).filter(([name]) => shared.has(name) || identity.has(name))
+    return { ...Object.fromEntries(common), ...named, environments: stored.environments, ...settings }
   }
 }
 
@@ -83,8 +83,8 @@ export function environmentPatch(environment: string | undefined, body: unknown)
   return patchIn(environment, body)
 }
 
-function checkShared(held: Flag, body: Record<string, unknown>): void {
-  const stored: Record<string, unknown> = { ...held }
+function checkShared(current: Flag, body: Record<string, unknown>): void {
+  const stored: Record<string, unknown> = { ...current }
   for (const name of shared) {
     if (name in body && canonicalJson(body[name]) !== canonicalJson(stored[name])) throw sharedByAll(name)
   }

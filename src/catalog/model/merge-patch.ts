@@ -8,12 +8,12 @@ export function applyMergePatch(target: unknown, patch: unknown): unknown {
   if (!isObject(patch)) return patch
   const merged: Record<string, unknown> = isObject(target) ? { ...target } : {}
   for (const [name, change] of Object.entries(patch)) {
-    const held = Object.hasOwn(merged, name) ? merged[name] : undefined
+    const stored = Object.hasOwn(merged, name) ? merged[name] : undefined
     if (change === null) delete merged[name]
     // A plain assignment to `__proto__` would change the prototype.
     else if (name === '__proto__')
-      Object.defineProperty(merged, name, { ...ordinary, value: applyMergePatch(held, change) })
-    else merged[name] = applyMergePatch(held, change)
+      Object.defineProperty(merged, name, { ...ordinary, value: applyMergePatch(stored, change) })
+    else merged[name] = applyMergePatch(stored, change)
   }
   return merged
 }

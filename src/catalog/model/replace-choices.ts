@@ -8,11 +8,11 @@ const serveKinds = ['variation', 'rollout', 'jsonLogic']
 const conditionKinds = ['attribute', 'all', 'any', 'not', 'some', 'every', 'segment', 'flag', 'bucket', 'jsonLogic']
 
 /** Extends a merge patch of a flag: another kind of fallthrough replaces the stored one. */
-export function replaceFallthroughs(patch: object, held: object): object {
+export function replaceFallthroughs(patch: object, stored: object): object {
   const { environments } = patch as { readonly environments?: unknown }
-  const replaced = replaceFallthrough(patch, held)
+  const replaced = replaceFallthrough(patch, stored)
   if (!isObject(environments)) return replaced
-  const heldIn = (held as { readonly environments?: Readonly<Record<string, object>> }).environments ?? {}
+  const heldIn = (stored as { readonly environments?: Readonly<Record<string, object>> }).environments ?? {}
   const named = Object.entries(environments).map(([name, settings]) => {
     const own = Object.hasOwn(heldIn, name) ? heldIn[name] : undefined
     return [name, isObject(settings) && own ? replaceFallthrough(settings, own) : settings]
@@ -34,14 +34,14 @@ function replaceFallthrough(settings: object, stored: Targeting): object {
 }
 
 /** Extends a merge patch of a segment: another kind of condition replaces the stored one. */
-export function replaceCondition(patch: object, held: object): object {
-  return replaceKind(patch, held, 'if', conditionKinds)
+export function replaceCondition(patch: object, stored: object): object {
+  return replaceKind(patch, stored, 'if', conditionKinds)
 }
 
 /** Removes the stored properties of `name` if the patch sets a kind that the stored value does not have. */
-function replaceKind(patch: object, held: object, name: string, kinds: readonly string[]): object {
+function replaceKind(patch: object, stored: object, name: string, kinds: readonly string[]): object {
   const next = (patch as Record<string, unknown>)[name]
-  const before = (held as Record<string, unknown>)[name]
+  const before = (stored as Record<string, unknown>)[name]
   if (!isObject(next) || !isObject(before)) return patch
   const isNew = kinds.some((kind) => Object.hasOwn(next, kind) && next[kind] !== null && !Object.hasOwn(before, kind))
   if (!isNew) return patch

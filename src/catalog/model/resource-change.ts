@@ -18,7 +18,7 @@ export interface Revision {
   readonly namespace: string
   readonly key: string
   /** Receives the current definition, and returns the new body, null to delete it, or undefined to keep it. */
-  revise(held: object | undefined): unknown
+  revise(stored: object | undefined): unknown
 }
 
 /** The numbers of changed flags and segments. */

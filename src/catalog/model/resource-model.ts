@@ -37,23 +37,23 @@ export interface Stored {
 export interface ResourceModel<D, T extends D & Stored> {
   readonly kind: 'flag' | 'segment'
   /** Validates a body, tolerating issues that the stored resource already has. Throws MALFORMED or INVALID. */
-  parse(namespace: string, body: unknown, held?: D): D
+  parse(namespace: string, body: unknown, stored?: D): D
   /** Parses the result of a patch, and adds the defaults of features. Earlier versions use `parse`, to stay exact. */
-  parseEdit(namespace: string, body: unknown, held?: D): D
+  parseEdit(namespace: string, body: unknown, stored?: D): D
   /**
    * Parses a complete definition from a client, and also adds the defaults of the namespace for what it omits. A patch
    * omits only what it removes.
    */
-  parseInput(namespace: string, body: unknown, held?: D): D
+  parseInput(namespace: string, body: unknown, stored?: D): D
   /**
    * Adds what the namespace decides for a new definition. Call it after `Permissions.complete`, because restricted keys
    * do not see all environments.
    */
   settle(definition: D): D
   /** Adds the changes that a merge patch implies for the stored resource. */
-  patch(body: object, held: D): object
+  patch(body: object, stored: D): object
   /** Returns warnings for the parts of a valid body that `definition`, its result, does not have. */
-  ignored(body: unknown, definition: D, held?: D): readonly Warning[]
+  ignored(body: unknown, definition: D, stored?: D): readonly Warning[]
   /** Returns warnings for other resources that require what an edit removes. */
   broken(after: D, before: D): readonly Warning[]
   /** The environments in which a change takes effect, including those that inherit it. */
@@ -76,7 +76,7 @@ export interface ResourceModel<D, T extends D & Stored> {
 }
 
 /** New flags of `serverNamespaces` are for servers only, unless their definition has `availableTo`. */
-export function flagModelOf(
+export function createFlagModel(
   ruleset: Ruleset,
   serverNamespaces: readonly string[] = [],
   withDefaults = (flag: FlagDefinition) => flag,
@@ -87,8 +87,8 @@ export function flagModelOf(
     kind: 'flag',
     parse: parseFlag,
     parseEdit,
-    parseInput(namespace, body, held) {
-      const flag = parseEdit(namespace, body, held)
+    parseInput(namespace, body, current) {
+      const flag = parseEdit(namespace, body, current)
       if (flag.availableTo || !serverNamespaces.includes(namespace)) return flag
       // An existing flag keeps its readers, so that a repeated import does not publish it.
       const stored = ruleset.flag(namespace, flag.key)
@@ -96,15 +96,15 @@ export function flagModelOf(
       return availableTo ? { ...flag, availableTo } : flag
     },
     settle: (flag) => withOwnSwitches(flag, ruleset.startingOff(flag.namespace)),
-    patch: (body, held) => replaceFallthroughs(cancelSwitchSchedules(body, held, wallMs()), held),
-    ignored: (body, flag, held) => [
-      ...percentageWarnings(body, flag, held),
-      ...(held ? [] : startingOffWarnings(body, flag, ruleset.startingOff(flag.namespace))),
+    patch: (body, current) => replaceFallthroughs(cancelSwitchSchedules(body, current, wallMs()), current),
+    ignored: (body, flag, current) => [
+      ...percentageWarnings(body, flag, current),
+      ...(current ? [] : startingOffWarnings(body, flag, ruleset.startingOff(flag.namespace))),
     ],
     broken: (after, before) => brokenBy(ruleset, before, after),
     affected(before, after) {
       const names = [defaultEnvironment, ...ruleset.others(after.namespace).environments.keys()]
-      return names.filter((name) => !sameJson(settingsOf(before, name), settingsOf(after, name)))
+      return names.filter((name) => !sameJson(pickSettings(before, name), pickSettings(after, name)))
     },
     get: ruleset.flag,
     all: ruleset.flags,
@@ -117,12 +117,12 @@ export function flagModelOf(
         traceLineage: (part) => traceLineage(ruleset, { before, after, part, authorship }, wallMs()),
       }),
     asStored: (flag, authorship, stamp) =>
-      rulesetOf(splitFlag(flag, authorship), stamp).flag(flag.namespace, flag.key) as Flag,
+      buildRuleset(splitFlag(flag, authorship), stamp).flag(flag.namespace, flag.key) as Flag,
     registerKeys: flagRegisterKeys,
   }
 }
 
-export function segmentModelOf(ruleset: Ruleset): ResourceModel<SegmentDefinition, Segment> {
+export function createSegmentModel(ruleset: Ruleset): ResourceModel<SegmentDefinition, Segment> {
   return {
     kind: 'segment',
     parse: parseSegment,
@@ -140,17 +140,17 @@ export function segmentModelOf(ruleset: Ruleset): ResourceModel<SegmentDefinitio
     split: splitSegment,
     changed: changedSegmentRegisters,
     asStored: (segment, authorship, stamp) =>
-      rulesetOf(splitSegment(segment, authorship), stamp).segment(segment.namespace, segment.key) as Segment,
+      buildRuleset(splitSegment(segment, authorship), stamp).segment(segment.namespace, segment.key) as Segment,
     registerKeys: segmentRegisterKeys,
   }
 }
 
-function settingsOf(flag: FlagDefinition, environment: string): object {
+function pickSettings(flag: FlagDefinition, environment: string): object {
   const { enabled, switchSchedule, targeting } = settingsIn(flag, environment)
   return { enabled, switchSchedule, targeting: pickTargeting(targeting) }
 }
 
-function rulesetOf(registers: readonly RegisterChange[], stamp: string): Ruleset {
+function buildRuleset(registers: readonly RegisterChange[], stamp: string): Ruleset {
   const ruleset = createRuleset()
   ruleset.apply(registers.map((register) => ({ ...register, stamp })))
   return ruleset

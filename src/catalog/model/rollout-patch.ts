@@ -43,51 +43,51 @@ export function rolloutPatch(flag: Flag, request: RolloutRequest, nowMs: number)
   const { environment, keepExisting, algorithm, bucketBy, weights, at } = request
   const targeting = inEnvironment(flag, environment)
   const atMs = at === undefined ? nowMs : Date.parse(at)
-  const serve = weights ? weightsServe(weights, targeting.fallthrough) : serveOf(flag, request, targeting, atMs)
+  const serve = weights ? weightsServe(weights, targeting.fallthrough) : buildServe(flag, request, targeting, atMs)
   const split = bucketBy === undefined ? serve : withAttribute(serve, bucketBy, at && targeting.fallthrough)
   const hashed = algorithm === undefined ? split : withAlgorithm(split, algorithm, targeting.fallthrough)
   const fallthrough = at === undefined ? fallthroughPatch(hashed) : withStep(targeting.fallthrough, hashed, at)
   const patch: { fallthrough: object; rules?: object } = { fallthrough }
   if (keepExisting !== undefined) {
-    const former = { flag, targeting, weights: weightsOf(targeting.fallthrough, nowMs) }
+    const former = { flag, targeting, weights: currentWeights(targeting.fallthrough, nowMs) }
     // While the flag is off, nobody has the feature. A rule would later hand it to all existing users.
     const isOn = isOnAt(settingsIn(flag, environment), nowMs)
     // Stored variations can also differ from the current ones, for example after a user signs in.
-    if (keepExisting === assignedAttribute || (isOn && loseVariation(former, weightsOf(serve, nowMs))))
+    if (keepExisting === assignedAttribute || (isOn && loseVariation(former, currentWeights(serve, nowMs))))
       patch.rules = rulesForExisting(former, keepExisting, new Date(nowMs).toISOString())
   }
   return patchIn(environment, patch)
 }
 
 /** Returns the merge patch that adds a step to the schedule of a fallthrough, or replaces the one at the same time. */
-function withStep(held: Serve | undefined, next: Serve, at: string): object {
+function withStep(stored: Serve | undefined, next: Serve, at: string): object {
   if (!('rollout' in next)) return next
   const { weights, ...rollout } = next.rollout
-  const former = held && 'rollout' in held ? held.rollout : undefined
+  const former = stored && 'rollout' in stored ? stored.rollout : undefined
   const steps = (former?.schedule ?? []).filter((step) => Date.parse(step.at) !== Date.parse(at))
   const schedule = [...steps, { at, weights }].toSorted((one, other) => Date.parse(one.at) - Date.parse(other.at))
   // An environment that inherits the rollout gets a copy, which must serve the same until the new step.
   const { coverage, curve } = former ?? {}
-  const current = { ...withoutUndefined({ coverage, curve }), weights: former?.weights ?? allTo(held, weights) }
+  const current = { ...withoutUndefined({ coverage, curve }), weights: former?.weights ?? allTo(stored, weights) }
   return { variation: null, rollout: { ...rollout, ...current, schedule, waitingSteps: null } }
 }
 
 /** Returns weights that serve the variation in force to all, in the order of the next ones. */
-function allTo(held: Serve | undefined, next: readonly Weight[]): readonly Weight[] {
-  const current = held && 'variation' in held ? held.variation : ''
+function allTo(stored: Serve | undefined, next: readonly Weight[]): readonly Weight[] {
+  const current = stored && 'variation' in stored ? stored.variation : ''
   const names = new Set([...next.map(({ variation }) => variation), ...(current === '' ? [] : [current])])
   return [...names].map((variation) => ({ variation, weight: variation === current ? bucketsCount : 0 }))
 }
 
 /** Returns the fallthrough with the requested percentage. Throws INVALID. */
-function serveOf(flag: Flag, request: RolloutRequest, targeting: Targeting, nowMs: number): Serve {
+function buildServe(flag: Flag, request: RolloutRequest, targeting: Targeting, nowMs: number): Serve {
   const { percentage = Number.NaN, variation = mainVariation(flag) } = request
   if (!(percentage >= 0 && percentage <= 100 && isInHundredths(percentage))) {
     throw invalid('percentage', 'must be from 0 to 100 in steps of 0.01')
   }
   if (variation === undefined) {
     // A variation that all users have would leave its percentage, and the others would change.
-    const served = weightsOf(targeting.fallthrough, nowMs).filter(({ weight }) => weight > 0)
+    const served = currentWeights(targeting.fallthrough, nowMs).filter(({ weight }) => weight > 0)
     const names = Object.keys(flag.variations).filter((name) => name !== targeting.offVariation)
     const unserved = names.filter((name) => !served.some((one) => one.variation === name))
     const advice = unserved.length > 0 ? `. No user gets these yet: ${unserved.join(', ')}` : ''
@@ -97,7 +97,7 @@ function serveOf(flag: Flag, request: RolloutRequest, targeting: Targeting, nowM
   if (typeof serve !== 'string') return serve
   // Without an off variation, the other users keep the proportions of the other variations.
   const isKnown = Object.hasOwn(flag.variations, variation)
-  const weights = isKnown && withPercentage(weightsOf(targeting.fallthrough, nowMs), variation, percentage)
+  const weights = isKnown && withPercentage(currentWeights(targeting.fallthrough, nowMs), variation, percentage)
   if (weights) return weightsServe(weights, targeting.fallthrough)
   throw invalid(
     'variation',
@@ -106,9 +106,9 @@ function serveOf(flag: Flag, request: RolloutRequest, targeting: Targeting, nowM
 }
 
 /** Splits by these attributes. Throws INVALID for a later step of a rollout with others, which would change it now. */
-function withAttribute(serve: Serve, bucketBy: string | readonly string[], held: Serve | '' | undefined): Serve {
+function withAttribute(serve: Serve, bucketBy: string | readonly string[], stored: Serve | '' | undefined): Serve {
   if (!('rollout' in serve)) return serve
-  const current = held && 'rollout' in held ? (held.rollout.bucketBy ?? 'targetingKey') : bucketBy
+  const current = stored && 'rollout' in stored ? (stored.rollout.bucketBy ?? 'targetingKey') : bucketBy
   if (!sameJson(current, bucketBy)) throw invalid('bucketBy', `must stay ${JSON.stringify(current)} in a schedule`)
   return { rollout: { ...serve.rollout, bucketBy } }
 }
@@ -116,16 +116,16 @@ function withAttribute(serve: Serve, bucketBy: string | readonly string[], held:
 /** Returns the rollout with this hash. Throws INVALID if the flag already has percentages with another one. */
 function withAlgorithm(serve: Serve, algorithm: RolloutAlgorithm, before: Serve | undefined): Serve {
   if (!('rollout' in serve)) return serve
-  const held = before && 'rollout' in before ? (before.rollout.algorithm ?? 'flags') : algorithm
-  if (held !== algorithm)
+  const stored = before && 'rollout' in before ? (before.rollout.algorithm ?? 'flags') : algorithm
+  if (stored !== algorithm)
     throw invalid(
       'algorithm',
-      `must stay "${held}", because users would otherwise get other variations. To assign them again, set it in the flag: fallthrough.rollout.algorithm`,
+      `must stay "${stored}", because users would otherwise get other variations. To assign them again, set it in the flag: fallthrough.rollout.algorithm`,
     )
   return { rollout: { ...serve.rollout, algorithm } }
 }
 
-function weightsOf(serve: Serve | undefined, nowMs: number): readonly Weight[] {
+function currentWeights(serve: Serve | undefined, nowMs: number): readonly Weight[] {
   if (!serve || 'jsonLogic' in serve) return []
   return 'variation' in serve
     ? [{ variation: serve.variation, weight: bucketsCount }]

@@ -107,7 +107,7 @@ export function createSchedule({ ruleset, now, delay, yieldEvery, onElapsed, onM
 
   return {
     elapse,
-    take: (change) => void take(namesIn(change)),
+    take: (change) => void take(listChangedNames(change)),
     load: () => void take(allNames(ruleset)),
   }
 }
@@ -130,7 +130,7 @@ function writtenMs(ruleset: Ruleset, { kind, resource, registers }: DueChange): 
   return stamps.length > 0 ? Math.min(...stamps) : Date.parse(updatedAt)
 }
 
-function* namesIn({ namespaces }: AppliedChange): Iterable<Name> {
+function* listChangedNames({ namespaces }: AppliedChange): Iterable<Name> {
   for (const [namespace, { flags, segments }] of namespaces) {
     for (const key of flags.keys()) yield ['flag', namespace, key]
     for (const key of segments.keys()) yield ['segment', namespace, key]

@@ -5,7 +5,7 @@ import type { Condition, Segment, SegmentDefinition } from '../../evaluation/mod
 import { partKeyOf, partKeysOf, partMark } from '../../evaluation/model/part-keys.ts'
 import { digitsOf } from '../../evaluation/model/values/whole-numbers.ts'
 import { digestOf } from '../../evaluation/ruleset/flag-version.ts'
-import { charactersOf, partCharactersMax, withOrderedUsers } from './user-lists.ts'
+import { countCharacters, partCharactersMax, withOrderedUsers } from './user-lists.ts'
 
 /** A segment as people send it. */
 export type SegmentBody = Partial<SegmentDefinition> & { readonly key: string }
@@ -17,22 +17,22 @@ export type ReadSegment = (key: string) => SegmentDefinition | undefined
  * A segment is split once its user list is long, and stays split even if the list shrinks, because another node may be
  * changing its parts concurrently.
  */
-export function needsParts(body: unknown, held: SegmentDefinition | undefined): body is SegmentBody {
+export function needsParts(body: unknown, stored: SegmentDefinition | undefined): body is SegmentBody {
   if (!isObject(body) || partKeysOf(body).length > 0) return false
   const { included = [] } = body
   if (!Array.isArray(included) || !included.every((user) => typeof user === 'string')) return false
-  if (held && partKeysOf(held).length > 0) return true
+  if (stored && partKeysOf(stored).length > 0) return true
   return included.length > 0 && exceedsRegister(body)
 }
 
 function exceedsRegister(body: Pick<SegmentBody, 'included'>): boolean {
-  if (charactersOf(body.included) > segmentBytesMax) return true
+  if (countCharacters(body.included) > segmentBytesMax) return true
   const text = JSON.stringify(body, digitsOf)
   return text.length * 3 > segmentBytesMax && new TextEncoder().encode(text).length > segmentBytesMax
 }
 
 /** Returns the key of the segment that has this part, or the key itself if it is not a part. */
-export function wholeKeyOf(key: string, read: ReadSegment): string {
+export function findWholeKey(key: string, read: ReadSegment): string {
   const at = key.lastIndexOf(partMark)
   if (at <= 0) return key
   const whole = key.slice(0, at)
@@ -46,7 +46,7 @@ export function joinParts<S extends SegmentDefinition & Partial<Segment>>(segmen
   if (keys.length === 0) return segment
   const parts = keys.map(read).filter((part) => part !== undefined)
   const users = collectUsers([segment, ...parts])
-  return { ...withoutParts(segment), included: [...users], ...newestOf([segment, ...parts]) }
+  return { ...withoutParts(segment), included: [...users], ...pickNewest([segment, ...parts]) }
 }
 
 /** Returns the users that any of these segments include. `flatMap` takes several times as long for long lists. */
@@ -76,7 +76,7 @@ interface StoredChange {
  * Returns a function for the segments that one write changes. It identifies the other parts of the same long segment,
  * for `versionOf`, and returns undefined for an ordinary segment.
  */
-export function unchangedPartsOf(
+export function identifyUnchangedParts(
   changes: readonly StoredChange[],
   stored: (namespace: string, key: string) => object | undefined,
 ): (change: StoredChange) => string | undefined {
@@ -87,7 +87,7 @@ export function unchangedPartsOf(
       const change = changeOf(name)
       return (change ? (change.after ?? undefined) : stored(namespace, name)) as Segment | undefined
     }
-    const whole = wholeKeyOf(key, read)
+    const whole = findWholeKey(key, read)
     const parts = partKeysOf({ ...read(whole), key: whole })
     if (parts.length === 0) return undefined
     const stamps = [whole, ...parts].flatMap((name) => {
@@ -98,7 +98,7 @@ export function unchangedPartsOf(
   }
 }
 
-function newestOf(stored: readonly Partial<Segment>[]): Partial<Segment> {
+function pickNewest(stored: readonly Partial<Segment>[]): Partial<Segment> {
   const [newest] = stored.toSorted((a, b) => ((a.version ?? '') < (b.version ?? '') ? 1 : -1))
   if (newest?.version === undefined) return {}
   const { version, updatedAt, updatedBy } = newest
@@ -108,8 +108,8 @@ function newestOf(stored: readonly Partial<Segment>[]): Partial<Segment> {
 /** Returns a segment and its parts. A list that would fit into one register keeps its order. */
 export function splitUp(body: SegmentBody, read: ReadSegment): readonly [SegmentBody, ...SegmentBody[]] {
   const { key, included = [] } = body
-  const held = read(key)
-  const before = (held ? partKeysOf(held) : []).map((part) => read(part)?.included ?? [])
+  const stored = read(key)
+  const before = (stored ? partKeysOf(stored) : []).map((part) => read(part)?.included ?? [])
   const lists = exceedsRegister(body) ? filled(before, included) : withOrderedUsers(before, [...new Set(included)])
   const parts = lists.map((users, at) => ({ key: partKeyOf(key, at), included: users }))
   return [withParts(body, parts.length), ...parts]
@@ -120,10 +120,10 @@ function filled(before: readonly (readonly string[])[], included: readonly strin
   const left = new Set(included)
   const lists = before.map((list) => list.filter((user) => left.delete(user)))
   let index = 0
-  let characters = charactersOf(lists[0])
+  let characters = countCharacters(lists[0])
   for (const user of left) {
-    const more = charactersOf([user])
-    while (characters > 0 && characters + more > partCharactersMax) characters = charactersOf(lists[++index])
+    const more = countCharacters([user])
+    while (characters > 0 && characters + more > partCharactersMax) characters = countCharacters(lists[++index])
     const list = lists[index] ?? []
     lists[index] = list
     list.push(user)

@@ -21,7 +21,7 @@ export interface UsersChange {
 }
 
 /** Returns the characters of users in a list, with quotes and commas. */
-export function charactersOf(users: Users = []): number {
+export function countCharacters(users: Users = []): number {
   return users.reduce((sum, user) => sum + user.length + 3, 0)
 }
 
@@ -31,15 +31,15 @@ export function newListsMax(users: Users): number {
   return (
     2 *
       Math.max(
-        Math.min(partsAtOnce, Math.ceil(charactersOf(users) / partCharactersMin)),
-        Math.ceil(charactersOf(users) / partCharactersMax),
+        Math.min(partsAtOnce, Math.ceil(countCharacters(users) / partCharactersMin)),
+        Math.ceil(countCharacters(users) / partCharactersMax),
       ) +
     2
   )
 }
 
-function capacityFor(users: Users): number {
-  return Math.min(partCharactersMax, Math.max(partCharactersMin, charactersOf(users) / partsAtOnce))
+function chooseCapacity(users: Users): number {
+  return Math.min(partCharactersMax, Math.max(partCharactersMin, countCharacters(users) / partsAtOnce))
 }
 
 /**
@@ -59,13 +59,13 @@ export function withUsers(lists: readonly Users[], { add, remove }: UsersChange)
   })
   if (added.size === 0) return next
   const hasMany = next.length >= smallPartsMax
-  const capacity = hasMany ? partCharactersMax : capacityFor([...added])
+  const capacity = hasMany ? partCharactersMax : chooseCapacity([...added])
   const lengths = next.map(({ length }) => length)
   let index = hasMany ? lengths.indexOf(Math.min(...lengths)) : Math.max(0, next.length - 1)
   let list = [...(next[index] ?? [])]
-  let characters = charactersOf(list)
+  let characters = countCharacters(list)
   for (const user of added) {
-    const more = charactersOf([user])
+    const more = countCharacters([user])
     if (characters > 0 && characters + more > capacity) {
       index = next.length
       list = []
@@ -92,8 +92,8 @@ export function withOrderedUsers(lists: readonly Users[], users: Users): readonl
     return users.slice(start, end)
   })
   const next = withUsers(kept, { add: users.slice(end), remove: [] })
-  const charactersMax = Math.min(partCharactersMax, unevenFactorMax * capacityFor(users))
-  const isEven = next.every((list) => charactersOf(list) <= charactersMax)
+  const charactersMax = Math.min(partCharactersMax, unevenFactorMax * chooseCapacity(users))
+  const isEven = next.every((list) => countCharacters(list) <= charactersMax)
   if (isEven && next.flat().every((user, index) => user === users[index])) return next
   const divided = withUsers([], { add: users, remove: [] })
   return [...divided, ...lists.slice(divided.length).map(() => [])]

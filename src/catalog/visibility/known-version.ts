@@ -34,16 +34,16 @@ function hasSegmentVersion(
 function hasFlagVersion({ ruleset, log }: KnownVersionDeps, namespace: string, key: string, version: string): boolean {
   if (ruleset.flag(namespace, key)?.version === version) return true
   const { parts = {}, gone = {} } = ruleset.generation('flag', namespace, key)
-  const held: Readonly<Record<string, string>> = { ...gone, ...parts }
-  const newest = Object.values(held).reduce((later, stamp) => (stamp > later ? stamp : later), '')
+  const stored: Readonly<Record<string, string>> = { ...gone, ...parts }
+  const newest = Object.values(stored).reduce((later, stamp) => (stamp > later ? stamp : later), '')
   if (newest < stampIn(version)) return false
   // The prefix of a stamp accepts any later write.
   if (version.length < stampDigits) return true
   const wanted = log.madeOf(namespace, 'flag', key, version)
   if (!wanted) return false
-  const isAsNew = ([name, stamp]: [string, string]) => (held[name] ?? '') >= stamp
+  const isAsNew = ([name, stamp]: [string, string]) => (stored[name] ?? '') >= stamp
   // A flag lists only recent deletions, but the deletion of the newest write must have been here.
   const isGone = ([name, stamp]: [string, string]) =>
-    (held[name] === undefined && stamp !== stampIn(version)) || isAsNew([name, stamp])
+    (stored[name] === undefined && stamp !== stampIn(version)) || isAsNew([name, stamp])
   return Object.entries(wanted.parts).every(isAsNew) && Object.entries(wanted.gone).every(isGone)
 }

@@ -90,7 +90,7 @@ export class RulesetUpdater {
     }
     // Ids of local writes are positive.
     const write = --this.#lastRemote
-    this.#stagedRemote.set(write, Map.groupBy(registerKeys, groupOf))
+    this.#stagedRemote.set(write, Map.groupBy(registerKeys, findResource))
     this.take(registerKeys, write)
     void this.whole(write)
   }
@@ -135,7 +135,7 @@ export class RulesetUpdater {
 
   #tellScheduled(changes: readonly DueChange[], elapsed = changes): void {
     if (elapsed.length > 0)
-      this.changes.tell({ root: this.#root, namespaces: versionsOf(elapsed), wasPrepared: false, elapsed })
+      this.changes.tell({ root: this.#root, namespaces: collectVersions(elapsed), wasPrepared: false, elapsed })
     this.scheduled.tell(changes)
   }
 
@@ -156,7 +156,7 @@ export class RulesetUpdater {
     // Entries of the log also expire, which activates nothing.
     for (const prepared of this.#stagedRemote.values())
       for (const registerKey of registerKeys)
-        if (!isLogKey(registerKey)) for (const other of prepared.get(groupOf(registerKey)) ?? []) all.add(other)
+        if (!isLogKey(registerKey)) for (const other of prepared.get(findResource(registerKey)) ?? []) all.add(other)
     return [...all]
   }
 
@@ -172,9 +172,9 @@ export class RulesetUpdater {
   #noteActive(value: RegisterValue): void {
     if (value.stamp > this.#newest) this.#newest = value.stamp
     for (const come of this.#staged.values()) {
-      const held = come.get(value.key)
+      const stored = come.get(value.key)
       // A register that the replica has forgotten has no stamp.
-      if (held && (value.stamp === '' || value.stamp > held.stamp)) come.set(value.key, value)
+      if (stored && (value.stamp === '' || value.stamp > stored.stamp)) come.set(value.key, value)
     }
   }
 
@@ -222,12 +222,12 @@ class Listeners<News extends readonly unknown[]> {
 }
 
 /** Returns the flag or segment of a register. Stops belong to their flag. */
-function groupOf(registerKey: string): string | undefined {
+function findResource(registerKey: string): string | undefined {
   const name = parseRulesetKey(registerKey)
   return name?.kind === 'stop' ? resourceKey('flag', name.namespace, name.key) : resourceOf(registerKey)
 }
 
-function versionsOf(elapsed: readonly DueChange[]): ReadonlyMap<string, ChangedVersions> {
+function collectVersions(elapsed: readonly DueChange[]): ReadonlyMap<string, ChangedVersions> {
   const namespaces = new Map<string, { flags: Map<string, string>; segments: Map<string, string> }>()
   for (const { kind, resource } of elapsed) {
     const { namespace, key, version } = resource

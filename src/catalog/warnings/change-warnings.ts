@@ -11,16 +11,16 @@ import type { Ruleset } from '../../evaluation/ruleset/ruleset.ts'
 import type { Permissions } from '../audit-log/permissions.ts'
 import { brokenByAll, placed } from '../model/broken-dependents.ts'
 import type { ResourceChange } from '../model/resource-change.ts'
-import { idOf, resultOf, untouched } from '../writes/pending-write.ts'
+import { previewResult, resourceId, untouched } from '../writes/pending-write.ts'
 import { turnOffWarnings } from './turn-off-warnings.ts'
 
 /** Returns warnings about a resource, and about its change from the former one. */
-export type Warn<T> = (resource: T, view: Permissions, former?: T) => readonly Warning[]
+export type Warn<T> = (resource: T, permissions: Permissions, former?: T) => readonly Warning[]
 
 /** Returns warnings about a flag that depend on the clients. `result` has the flags and segments after the write. */
 export type WarnOfClients = (
   flag: FlagDefinition,
-  view: Permissions,
+  permissions: Permissions,
   result: Existing,
   former?: FlagDefinition,
 ) => readonly Warning[]
@@ -34,12 +34,12 @@ export interface Surroundings {
 }
 
 /** Returns warnings about flags that a write affects without changing them. */
-export type WarnOfDependents = (write: Surroundings, view: Permissions) => Steps<readonly Warning[]>
+export type WarnOfDependents = (write: Surroundings, permissions: Permissions) => Steps<readonly Warning[]>
 
 /** Returns the warnings that a write of one resource causes. */
 export type WarnOfWrite<T> = (
   written: { readonly value: T; readonly former?: T | undefined },
-  view: Permissions,
+  permissions: Permissions,
 ) => Promise<readonly Warning[]>
 
 /** The warnings of all writes, drafts and proposals. */
@@ -49,12 +49,12 @@ export interface WarningCollector {
   readonly ofFlag: WarnOfWrite<FlagDefinition>
   readonly ofSegment: WarnOfWrite<SegmentDefinition>
   /** Returns only the warnings about flags that depend on the changed flags and segments. */
-  ofDependents(changes: readonly ResourceChange[], view: Permissions): Promise<readonly Warning[]>
+  ofDependents(changes: readonly ResourceChange[], permissions: Permissions): Promise<readonly Warning[]>
   /**
    * Returns the warnings that the changed flags and segments did not have. Paths start with the key, as in
    * `flags.KEY.fallthrough`. The changes can be stored already.
    */
-  ofChanges(changes: readonly ResourceChange[], view: Permissions): Promise<readonly Warning[]>
+  ofChanges(changes: readonly ResourceChange[], permissions: Permissions): Promise<readonly Warning[]>
 }
 
 /** Changes in one write for which the node searches the flags that require a flag. */
@@ -79,36 +79,36 @@ export function createWarningCollector({
 }: WarningCollectorDeps): WarningCollector {
   const ofOne = (
     flag: FlagDefinition,
-    view: Permissions,
+    permissions: Permissions,
     others: Others,
     result: Existing,
     former?: FlagDefinition,
   ) => [
-    ...warningsOf(flag, view.others(others)),
+    ...warningsOf(flag, permissions.others(others)),
     ...scheduleWarnings(flag, wallMs()),
-    ...ofClients(flag, view, result, former),
+    ...ofClients(flag, permissions, result, former),
   ]
 
-  const ofRollouts: Warn<FlagDefinition> = (flag, view, former) => [
-    ...ofFeatures.flatMap((warn) => warn(flag, view, former)),
-    ...(former ? coverageWarnings(view.flag(former), view.flag(flag)) : []),
+  const ofRollouts: Warn<FlagDefinition> = (flag, permissions, former) => [
+    ...ofFeatures.flatMap((warn) => warn(flag, permissions, former)),
+    ...(former ? coverageWarnings(permissions.flag(former), permissions.flag(flag)) : []),
   ]
 
-  const ofTurnOff: Warn<FlagDefinition> = (flag, view, former) =>
-    former ? turnOffWarnings(ruleset, view, { before: former, after: flag }) : []
+  const ofTurnOff: Warn<FlagDefinition> = (flag, permissions, former) =>
+    former ? turnOffWarnings(ruleset, permissions, { before: former, after: flag }) : []
 
-  function* steps(changes: readonly ResourceChange[], view: Permissions): Steps<readonly Warning[]> {
-    const found = [...brokenByAll(ruleset, changes, view)]
+  function* steps(changes: readonly ResourceChange[], permissions: Permissions): Steps<readonly Warning[]> {
+    const found = [...brokenByAll(ruleset, changes, permissions)]
     const written = new Map<string, ReadonlyMap<string, FlagDefinition | null>>()
     const ofChange = (after: FlagDefinition, before: FlagDefinition) => [
-      ...ofRollouts(after, view, before),
+      ...ofRollouts(after, permissions, before),
       // Each search for dependents reads all flags.
       ...(changes.length > searchesMax
         ? []
-        : turnOffWarnings(ruleset, view, { before, after }, written.get(after.namespace))),
+        : turnOffWarnings(ruleset, permissions, { before, after }, written.get(after.namespace))),
     ]
     yield
-    const write = surroundingsOf(ruleset, changes)
+    const write = findSurroundings(ruleset, changes)
     yield
     const others = new Map<string, Others>()
     for (const [name, own = []] of Object.entries(Object.groupBy(changes, ({ namespace }) => namespace))) {
@@ -125,8 +125,8 @@ export function createWarningCollector({
       const warn = (definition: object, existing: Existing) =>
         kind === 'flag'
           ? ofOne(
-              view.flag(definition as FlagDefinition),
-              view,
+              permissions.flag(definition as FlagDefinition),
+              permissions,
               around,
               existing,
               (before ?? undefined) as FlagDefinition | undefined,
@@ -142,26 +142,29 @@ export function createWarningCollector({
         ),
       )
     }
-    return [...found, ...(yield* ofUnwritten(write, view))]
+    return [...found, ...(yield* ofUnwritten(write, permissions))]
   }
 
-  const ownOfFlag: Warn<FlagDefinition> = (flag, view, former) => [
-    ...ofOne(flag, view, ruleset.others(flag.namespace), ruleset, former),
-    ...ofRollouts(flag, view, former),
-    ...ofTurnOff(flag, view, former),
+  const ownOfFlag: Warn<FlagDefinition> = (flag, permissions, former) => [
+    ...ofOne(flag, permissions, ruleset.others(flag.namespace), ruleset, former),
+    ...ofRollouts(flag, permissions, former),
+    ...ofTurnOff(flag, permissions, former),
   ]
 
-  const ofDependents: WarningCollector['ofDependents'] = (changes, view) =>
-    yieldEvery(ofUnwritten(surroundingsOf(ruleset, changes), view))
+  const ofDependents: WarningCollector['ofDependents'] = (changes, permissions) =>
+    yieldEvery(ofUnwritten(findSurroundings(ruleset, changes), permissions))
 
   function withDependents<T extends FlagDefinition | SegmentDefinition>(
     kind: ResourceChange['kind'],
     warn: Warn<T>,
   ): WarnOfWrite<T> {
-    return async ({ value, former }, view) => {
+    return async ({ value, former }, permissions) => {
       const { namespace, key } = value
-      const own = warn(view.flag(value), view, former)
-      return [...own, ...(await ofDependents([{ kind, namespace, key, before: former ?? null, after: value }], view))]
+      const own = warn(permissions.flag(value), permissions, former)
+      return [
+        ...own,
+        ...(await ofDependents([{ kind, namespace, key, before: former ?? null, after: value }], permissions)),
+      ]
     }
   }
 
@@ -170,23 +173,23 @@ export function createWarningCollector({
     ofFlag: withDependents('flag', onlyNew(ownOfFlag)),
     ofSegment: withDependents('segment', onlyNew(segmentWarningsOf)),
     ofDependents,
-    ofChanges: (changes, view) => yieldEvery(steps(changes, view)),
+    ofChanges: (changes, permissions) => yieldEvery(steps(changes, permissions)),
   }
 }
 
 function onlyNew<T extends object>(warn: Warn<T>): Warn<T> {
-  return (resource, view, former) =>
-    newWarnings(warn(resource, view, former), () => (former ? warn(view.flag(former), view) : []))
+  return (resource, permissions, former) =>
+    newWarnings(warn(resource, permissions, former), () => (former ? warn(permissions.flag(former), permissions) : []))
 }
 
-function surroundingsOf(ruleset: Ruleset, changes: readonly ResourceChange[]): Surroundings {
-  const others = untouched(ruleset, new Set(changes.map(idOf)))
+function findSurroundings(ruleset: Ruleset, changes: readonly ResourceChange[]): Surroundings {
+  const others = untouched(ruleset, new Set(changes.map(resourceId)))
   const reverse = changes.flatMap((change) => (change.before ? { ...change, after: change.before } : []))
   return {
     changes,
     stored: ruleset,
-    before: resultOf({ changes: reverse, others }),
-    after: resultOf({ changes, others }),
+    before: previewResult({ changes: reverse, others }),
+    after: previewResult({ changes, others }),
   }
 }
 

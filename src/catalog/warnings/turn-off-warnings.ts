@@ -13,7 +13,7 @@ const dependentsNamed = 5
 /** Warns about flags that require a variation which a flag no longer serves, because a change turns it off. */
 export function turnOffWarnings(
   ruleset: Catalog['ruleset'],
-  view: Permissions,
+  permissions: Permissions,
   { before, after }: { readonly before: FlagDefinition; readonly after: FlagDefinition },
   /** All flags of the same write, by key. Null means a deletion. The ruleset lacks them during a dry run. */
   written: ReadonlyMap<string, FlagDefinition | null> = new Map(),
@@ -21,7 +21,7 @@ export function turnOffWarnings(
   const named = new Set([before, after, ...written.values()].flatMap((flag) => Object.keys(flag?.environments ?? {})))
   const environments = [defaultEnvironment, ...named, ...ruleset.others(after.namespace).environments.keys()]
   const off = environments.filter(
-    (name) => view.seesEnvironment(name) && settingsIn(before, name).enabled && !settingsIn(after, name).enabled,
+    (name) => permissions.seesEnvironment(name) && settingsIn(before, name).enabled && !settingsIn(after, name).enabled,
   )
   if (off.length === 0) return []
   const unwritten = flagsThatName(ruleset, after.namespace, after.key).filter(({ key }) => !written.has(key))
@@ -29,7 +29,7 @@ export function turnOffWarnings(
   const others = candidates.filter((flag) => renamedTo(flag) === undefined)
   const stopped = others.filter((flag) =>
     off.some((name) => {
-      const { enabled, targeting } = settingsIn(view.flag(flag), name)
+      const { enabled, targeting } = settingsIn(permissions.flag(flag), name)
       const { offVariation = '' } = settingsIn(after, name).targeting
       const isMet = ({ flag, variations, enabled }: Prerequisite) =>
         flag !== after.key || (variations.includes(offVariation) && !enabled)

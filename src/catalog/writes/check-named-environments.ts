@@ -12,7 +12,7 @@ import { joinPath } from '../../evaluation/model/values/well-formed.ts'
 import type { ResourceChange } from '../model/resource-change.ts'
 import { isInitialized, listEnvironments } from './declared-environments.ts'
 import type { Finding, PendingWrite } from './pending-write.ts'
-import { idOf } from './pending-write.ts'
+import { resourceId } from './pending-write.ts'
 import type { Named } from './stops/intent.ts'
 import { writeKinds } from './write-kinds.ts'
 
@@ -30,7 +30,7 @@ export function* checkNamedEnvironments(write: PendingWrite): Iterable<Finding |
   if (!isInitialized(write.environments) || writeKinds[write.options.kind].exemption) return
   const flags = write.changes.filter(({ kind, after }) => kind === 'flag' && after)
   const losses = flags.flatMap(findVariationLoss)
-  const deleted = new Set(write.changes.filter(({ after }) => !after).map(idOf))
+  const deleted = new Set(write.changes.filter(({ after }) => !after).map(resourceId))
   for (const change of flags) {
     const named = write.options.intentOf?.(change)?.named ?? nothingNamed
     yield typeof named === 'string' ? undefined : findUnnamed(write, change, named, { losses, deleted })
@@ -44,13 +44,13 @@ function findVariationLoss(change: ResourceChange): VariationLoss | [] {
 }
 
 function findUnnamed(
-  { environments: ruleset, options: { view } }: PendingWrite,
+  { environments: ruleset, options: { permissions } }: PendingWrite,
   change: ResourceChange,
   named: Named,
   { losses, deleted }: { readonly losses: readonly VariationLoss[]; readonly deleted: ReadonlySet<string> },
 ): Finding | undefined {
   const { namespace } = change
-  const known = () => listEnvironments(ruleset, { namespace, view })
+  const known = () => listEnvironments(ruleset, { namespace, permissions })
   const reject = (paths: readonly string[], message: string) => ({
     change,
     faults: paths.map((path) => ({ path, message })),
@@ -62,7 +62,7 @@ function findUnnamed(
 
   const after = change.after as FlagDefinition
   const { before, usesRemoved } = applyLosses(change, losses)
-  const names = [...named.environments, ...(view.environments ?? [])]
+  const names = [...named.environments, ...(permissions.environments ?? [])]
   const isBroken = (settings: Targeting) => usesRemoved(settings) || usesDeleted(settings, namespace, deleted)
   const isUnnamed = (name: string) => !names.includes(name)
   const omitted = Object.entries(before.environments ?? {}).filter(
@@ -83,7 +83,7 @@ function findUnnamed(
   const changing = [
     ...new Set([
       ...omitted.flatMap(([name, own]) => (isBroken(own) ? name : [])),
-      ...declared.filter((name) => !sameJson(effectIn(before, name), effectIn(result, name))),
+      ...declared.filter((name) => !sameJson(servedSettings(before, name), servedSettings(result, name))),
     ]),
   ]
   if (changing.length > 0) return reject(changing.map(pathOf), 'is missing, but would change. Add its settings')
@@ -117,7 +117,7 @@ function isSwitched(before: FlagDefinition, after: FlagDefinition): boolean {
 }
 
 /** Returns the settings that decide what an environment serves. */
-function effectIn(flag: FlagDefinition, environment: string): object {
+function servedSettings(flag: FlagDefinition, environment: string): object {
   const settings = settingsIn(flag, environment)
   const { enabled, switchSchedule, targeting } = settings
   return canBeOn(settings) ? { enabled, switchSchedule, ...targetingOf(settings) } : { off: targeting.offVariation }

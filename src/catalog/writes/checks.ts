@@ -14,7 +14,7 @@ import type { ResourceChange } from '../model/resource-change.ts'
 import { withoutProvenance } from '../model/resource-change.ts'
 import { checkNamedEnvironments } from './check-named-environments.ts'
 import { checkPageDependents } from './page-dependents.ts'
-import { type Check, type Finding, type PendingWrite, resultOf } from './pending-write.ts'
+import { type Check, type Finding, type PendingWrite, previewResult } from './pending-write.ts'
 import { checkReleases } from './releases/check-releases.ts'
 import { checkStops } from './stops/check-stops.ts'
 
@@ -52,7 +52,7 @@ function* checkReferences(write: PendingWrite): Iterable<Finding | undefined> {
     yield faults.length > 0 ? { change, faults } : undefined
     if (faults.length > 0 || steps <= evaluationStepsMax) continue
     // Batches get a higher limit, so that exports from older releases stay valid.
-    result ??= resultOf(write)
+    result ??= previewResult(write)
     const costly = referenceIssues(change, stored, result).find(({ excess }) => excess !== undefined)
     if (!costly) continue
     yield { change, faults: [costly], warning: { code: 'TOO_MANY_STEPS', path: costly.path, message: costly.message } }
@@ -86,13 +86,13 @@ function* checkDeletions({ changes, others, isSingle }: PendingWrite): Iterable<
 /** Finds what the definition policies of features reject. */
 function* checkPolicies({ changes, policies }: PendingWrite): Iterable<Finding | undefined> {
   for (const change of changes) {
-    for (const error of policies.rejections(change)) yield { change, error, faults: issuesIn(error) }
+    for (const error of policies.rejections(change)) yield { change, error, faults: toIssues(error) }
     yield
   }
 }
 
 /** Returns the faults of an error, or else its message as a fault of the whole definition. */
-export function issuesIn({ faults, summary }: FlagsError): readonly InputIssue[] {
+export function toIssues({ faults, summary }: FlagsError): readonly InputIssue[] {
   return faults.length > 0 ? faults : [{ path: '', message: summary }]
 }
 
@@ -102,7 +102,7 @@ function* checkFormerKeys(write: PendingWrite): Iterable<Finding | undefined> {
     ({ kind, before, after }) => kind === 'flag' && after && renamedTo(before as Flag | null) && !renamedTo(after),
   )
   if (separating.length === 0) return
-  const result = resultOf(write)
+  const result = previewResult(write)
   for (const change of separating) {
     const before = change.before as Flag
     const key = renamedTo(before) as string

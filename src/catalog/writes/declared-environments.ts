@@ -21,7 +21,7 @@ type EnvironmentSource = PendingWrite['environments']
 interface Place {
   readonly namespace: string
   readonly environment?: string | undefined
-  readonly view?: Permissions | undefined
+  readonly permissions?: Permissions | undefined
 }
 
 type WritePlace = Place & { readonly kind: WriteKind }
@@ -47,19 +47,20 @@ export function namespaceOfSetting(ruleset: EnvironmentSource, asked: string | u
 /** Returns the environment of a write: that of the request, or else the only one of its key. */
 export function resolveEnvironment(
   ruleset: EnvironmentSource,
-  { environment, view }: Omit<Place, 'namespace'>,
+  { environment, permissions }: Omit<Place, 'namespace'>,
   patches?: readonly unknown[],
 ): string | undefined {
-  if (environment !== undefined || view?.environments?.length !== 1 || !isInitialized(ruleset)) return environment
-  return (patches?.some(setsTopLevel) ?? true) ? view.environments[0] : undefined
+  if (environment !== undefined || permissions?.environments?.length !== 1 || !isInitialized(ruleset))
+    return environment
+  return (patches?.some(setsTopLevel) ?? true) ? permissions.environments[0] : undefined
 }
 
 /** Throws INVALID unless a write names an environment that exists. */
 export function requireEnvironment(ruleset: EnvironmentSource, place: Place): void {
-  const { namespace, environment: name, view } = place
+  const { namespace, environment: name, permissions } = place
   // The permission check rejects the others without revealing whether they exist.
   const isUnknown = (seen: string) =>
-    (view?.seesEnvironment(seen) ?? true) && ruleset.environment(namespace, seen) !== seen
+    (permissions?.seesEnvironment(seen) ?? true) && ruleset.environment(namespace, seen) !== seen
   if (isInitialized(ruleset) && (name === undefined || isUnknown(name))) {
     const cause = name === undefined ? 'The change needs an environment' : `There is no environment ${name}`
     const advice = `Set -e or ?environment= to one of ${listEnvironments(ruleset, place)}.`
@@ -85,7 +86,10 @@ export function namedByPatch(
 ): Named {
   const setsSwitch = isObject(patch) && switchProperties.some((name) => name in patch)
   const followsVariations = changesVariations && place.environment === undefined && !setsSwitch
-  const names = [...environmentsIn(patch), ...(setsTopLevel(patch) && !followsVariations ? [place.environment] : [])]
+  const names = [
+    ...readEnvironmentNames(patch),
+    ...(setsTopLevel(patch) && !followsVariations ? [place.environment] : []),
+  ]
   const environments = names.flatMap((environment) => namedByRequest(ruleset, { ...place, environment }).environments)
   return { environments, isDefinition: false, followsVariations }
 }
@@ -96,22 +100,22 @@ export function removesVariation(patch: unknown): boolean {
 }
 
 export function namedByDefinition(body: unknown): Named {
-  return { environments: environmentsIn(body), isDefinition: true }
+  return { environments: readEnvironmentNames(body), isDefinition: true }
 }
 
 function setsTopLevel(patch: unknown): boolean {
   return isObject(patch) && settingNames.some((name) => name in patch)
 }
 
-function environmentsIn(body: unknown): readonly string[] {
+function readEnvironmentNames(body: unknown): readonly string[] {
   return isObject(body) && isObject(body.environments) ? Object.keys(body.environments) : []
 }
 
 /** Returns the environments that the caller could name, for an error message. */
-export function listEnvironments(ruleset: EnvironmentSource, { namespace, view }: Place): string {
+export function listEnvironments(ruleset: EnvironmentSource, { namespace, permissions }: Place): string {
   const names = new Set([...ruleset.startingOff(namespace), ...ruleset.others(namespace).environments.keys()])
   return firstNames(
-    [...names].filter((name) => view?.seesEnvironment(name) ?? true),
+    [...names].filter((name) => permissions?.seesEnvironment(name) ?? true),
     listedMax,
   )
 }

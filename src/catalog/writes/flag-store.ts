@@ -4,7 +4,7 @@ import { defaultEnvironment, patchIn } from '../../evaluation/model/effective-se
 import { currentKey } from '../../evaluation/model/former-key.ts'
 import type { Flag, FlagDefinition } from '../../evaluation/model/model.ts'
 import type { Ruleset } from '../../evaluation/ruleset/ruleset.ts'
-import { environmentPatch, environmentReplaced, viewedIn } from '../model/environment-writes.ts'
+import { environmentPatch, environmentReplaced, findViewedEnvironment } from '../model/environment-writes.ts'
 import { findNewKey } from '../model/former-definition.ts'
 import { namedByDefinition, namedByPatch, namedByRequest, resolveEnvironment } from './declared-environments.ts'
 import { intentOfDefinition, intentOfPatch, type SwitchIntent } from './stops/intent.ts'
@@ -41,10 +41,10 @@ export function createFlagStore(flags: Flags, ruleset: Ruleset): FlagStore {
   }
 
   /** A whole definition under a former key defines the renamed flag, whose users keep their variations. */
-  function draftRenamed(namespace: string, key: unknown, body: unknown, { view }: WriteOptions) {
+  function draftRenamed(namespace: string, key: unknown, body: unknown, { permissions }: WriteOptions) {
     const newKey = isObject(body) && (body.key ?? key) === key && findNewKey(ruleset, namespace, key, body)
     if (!newKey) return undefined
-    const draft = flags.draft(namespace, { body: { ...body, key: newKey } }, view)
+    const draft = flags.draft(namespace, { body: { ...body, key: newKey } }, permissions)
     return { ...draft, definition: withSalt(draft.definition, String(key)) }
   }
 
@@ -55,7 +55,7 @@ export function createFlagStore(flags: Flags, ruleset: Ruleset): FlagStore {
       flags.create(namespace, body, withIntent(options, { isDirect: true, named: namedByDefinition(body) })),
 
     async put(namespace, key, body, options) {
-      const environment = viewedIn(body, options.environment)
+      const environment = findViewedEnvironment(body, options.environment)
       const revise = (next: (stored: Flag) => unknown, intended: WriteOptions) =>
         flags.revise(namespace, followRename(ruleset, namespace, key, options), next, intended)
       if (environment !== undefined) {
@@ -67,7 +67,7 @@ export function createFlagStore(flags: Flags, ruleset: Ruleset): FlagStore {
       const renamed = draftRenamed(namespace, key, body, options)
       if (renamed) return revise(() => renamed.definition, intended)
       // A restricted key must not replace the environments that it cannot see.
-      if (options.view.environments && flags.get(namespace, key))
+      if (options.permissions.environments && flags.get(namespace, key))
         return flags.revise(namespace, key, () => body, intended)
       return flags.put(namespace, key, body, intended)
     },
@@ -91,12 +91,12 @@ export function createFlagStore(flags: Flags, ruleset: Ruleset): FlagStore {
     async whatIf(namespace, change, options) {
       if ('patch' in change) {
         const { key, patch, intended } = planPatch(namespace, change.key, change.patch, options)
-        const draft = flags.draft(namespace, { key, patch }, options.view)
+        const draft = flags.draft(namespace, { key, patch }, options.permissions)
         return { ...draft, ...(await flags.preview(draft.definition, intended)) }
       }
       const { body } = change
       const renamed = isObject(body) ? draftRenamed(namespace, body.key, body, options) : undefined
-      const draft = renamed ?? flags.draft(namespace, change, options.view)
+      const draft = renamed ?? flags.draft(namespace, change, options.permissions)
       return { ...draft, ...(await flags.preview(draft.definition, defining(body, options))) }
     },
   }

@@ -4,7 +4,7 @@ import { flagDependents, referenceFinder, referencesOf } from '../../evaluation/
 import type { FlagDefinition } from '../../evaluation/model/model.ts'
 import { reachableFrom } from '../../evaluation/model/references.ts'
 import type { ResourceChange } from '../model/resource-change.ts'
-import { type Finding, type PendingWrite, resultOf } from './pending-write.ts'
+import { type Finding, type PendingWrite, previewResult } from './pending-write.ts'
 
 interface FlagChange extends ResourceChange {
   readonly before: FlagDefinition | null
@@ -18,7 +18,7 @@ interface FlagChange extends ResourceChange {
 export function* checkPageDependents(write: PendingWrite): Iterable<Finding | undefined> {
   const hiding = write.changes.filter(hidesFlag)
   if (hiding.length === 0) return
-  const result = resultOf(write)
+  const result = previewResult(write)
   for (const [namespace, changes] of Map.groupBy(hiding, (change) => change.namespace)) {
     const pageFlags = write.others.flags(namespace).filter(isForPages)
     const pages = { flags: () => pageFlags, segments: () => [] }

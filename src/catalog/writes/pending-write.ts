@@ -54,7 +54,7 @@ export interface Finding {
 /** A check of a write. It yields undefined where a large write can pause. */
 export type Check = (write: PendingWrite) => Iterable<Finding | undefined>
 
-export function idOf({ kind, namespace, key }: Pick<ResourceChange, 'kind' | 'namespace' | 'key'>): string {
+export function resourceId({ kind, namespace, key }: Pick<ResourceChange, 'kind' | 'namespace' | 'key'>): string {
   return resourceKey(kind, namespace, key)
 }
 
@@ -77,8 +77,8 @@ export function untouched(stored: Definitions, touched: ReadonlySet<string>): De
 }
 
 /** Returns the flags and segments after the write. */
-export function resultOf({ changes, others }: Pick<PendingWrite, 'changes' | 'others'>): Existing {
-  const changed = new Map(changes.map((change) => [idOf(change), change.after ?? undefined]))
+export function previewResult({ changes, others }: Pick<PendingWrite, 'changes' | 'others'>): Existing {
+  const changed = new Map(changes.map((change) => [resourceId(change), change.after ?? undefined]))
   return {
     flag: (namespace, key) =>
       (changed.get(resourceKey('flag', namespace, key)) as FlagDefinition | undefined) ?? others.flag(namespace, key),

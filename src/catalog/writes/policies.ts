@@ -3,7 +3,7 @@ import { FlagsError } from '../../base/errors.ts'
 import type { Steps } from '../../base/pauses/steps.ts'
 import type { FlagDefinition } from '../../evaluation/model/model.ts'
 import type { ResourceChange } from '../model/resource-change.ts'
-import { affects, type Definitions, onlyPauses, segmentsUsedIn } from './protected-effects.ts'
+import { affects, type Definitions, findUsedSegments, onlyPauses } from './protected-effects.ts'
 import type { Origin } from './register-table.ts'
 import type { SwitchIntent } from './stops/intent.ts'
 import type { WriteOptions } from './write-options.ts'
@@ -157,7 +157,7 @@ export class WritePolicies {
   ): (change: RequestedChange) => readonly Own[] {
     const used = new Map<Own, ReadonlySet<string>>()
     const isUsedIn = (place: Own) => (segment: string) => {
-      const found = used.get(place) ?? segmentsUsedIn(this.#definitions, place.namespace, place.environment)
+      const found = used.get(place) ?? findUsedSegments(this.#definitions, place.namespace, place.environment)
       used.set(place, found)
       return found.has(segment)
     }

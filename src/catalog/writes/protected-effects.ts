@@ -17,7 +17,7 @@ export interface Definitions {
 }
 
 /** Returns everything about a flag that can affect what an environment serves, now or after it is turned on. */
-export function allSettingsIn(flag: FlagDefinition, environment: string): object {
+export function collectSettings(flag: FlagDefinition, environment: string): object {
   const { enabled, switchSchedule, targeting } = settingsIn(flag, environment)
   return {
     ...pickProperties(flag, servedProperties),
@@ -29,7 +29,7 @@ export function allSettingsIn(flag: FlagDefinition, environment: string): object
 }
 
 /** What an environment serves: `off` while the flag is off, and `on` if it is on or a schedule can turn it on. */
-function effectIn(
+function servedSettings(
   flag: FlagDefinition,
   environment: string,
 ): { readonly off: { readonly value: unknown }; readonly on?: object } {
@@ -38,15 +38,15 @@ function effectIn(
   const value = offVariation === undefined ? undefined : flag.variations[offVariation]
   const off = { ...pickProperties(flag, servedProperties), offVariation, value }
   const staysOff = !enabled && switchSchedule.every((step) => !step.enabled)
-  return staysOff ? { off } : { off, on: allSettingsIn(flag, environment) }
+  return staysOff ? { off } : { off, on: collectSettings(flag, environment) }
 }
 
 /** Returns whether a flag is on in an environment, or a schedule can turn it on. */
 export function isOnIn(flag: FlagDefinition, environment: string): boolean {
-  return effectIn(flag, environment).on !== undefined
+  return servedSettings(flag, environment).on !== undefined
 }
 
-function affectsFlagIn(
+function affectsFlag(
   before: FlagDefinition | null,
   after: FlagDefinition | null,
   environment: string,
@@ -54,10 +54,10 @@ function affectsFlagIn(
 ): boolean {
   // The program then uses its own default.
   if (!after) return before !== null
-  const next = effectIn(after, environment)
+  const next = servedSettings(after, environment)
   // A new flag that serves `true` while it is off still releases a feature.
   if (!before) return next.on !== undefined || next.off.value === true
-  const former = effectIn(before, environment)
+  const former = servedSettings(before, environment)
   return mayGoOff && next.on === undefined ? !sameJson(former.off, next.off) : !sameJson(former, next)
 }
 
@@ -71,9 +71,9 @@ export function affects(
   isUsed: (segment: string) => boolean,
   turnsOff: readonly string[] = [],
 ): boolean {
-  if (kind === 'segment') return !sameJson(subjectsOf(before), subjectsOf(after)) && isUsed(key)
+  if (kind === 'segment') return !sameJson(pickMembership(before), pickMembership(after)) && isUsed(key)
   const mayGoOff = turnsOff.includes(environment) || turnsOff.includes(defaultEnvironment)
-  return affectsFlagIn(before as FlagDefinition | null, after as FlagDefinition | null, environment, mayGoOff)
+  return affectsFlag(before as FlagDefinition | null, after as FlagDefinition | null, environment, mayGoOff)
 }
 
 /** True if a change only pauses the rollout of an environment. Caution needs no permission. */
@@ -83,17 +83,21 @@ export function onlyPauses(change: ResourceChange, environment: string, nowMs: n
   const [running, rollout] = [rolloutIn(before, environment), rolloutIn(after, environment)]
   if (!running || !rollout || !isPause(running, rollout, findRelease(running)?.variation ?? onOf(before), nowMs))
     return false
-  return !affectsFlagIn(withSettingsIn(before, environment, { fallthrough: { rollout } }), after, environment, false)
+  return !affectsFlag(withSettingsIn(before, environment, { fallthrough: { rollout } }), after, environment, false)
 }
 
-function subjectsOf(segment: object | null): object | null {
+function pickMembership(segment: object | null): object | null {
   if (!segment) return null
   const { included, excluded, if: condition } = segment as SegmentDefinition
   return { included, excluded, condition }
 }
 
 /** Returns the segments that decide what an environment serves, because a flag refers to them and is not off there. */
-export function segmentsUsedIn(definitions: Definitions, namespace: string, environment: string): ReadonlySet<string> {
+export function findUsedSegments(
+  definitions: Definitions,
+  namespace: string,
+  environment: string,
+): ReadonlySet<string> {
   return segmentsUsedBy(definitions, definitions.flags(namespace), namespace, environment)
 }
 
@@ -108,10 +112,10 @@ export function segmentsUsedBy(
     if (!isOnIn(flag, environment)) return []
     return [...flagReferences(settingsIn(flag, environment).targeting).segments.keys()]
   })
-  return reachableFrom(named, (key) => segmentsIn(definitions.segment(namespace, key)))
+  return reachableFrom(named, (key) => listNestedSegments(definitions.segment(namespace, key)))
 }
 
-export function segmentsIn(segment: SegmentDefinition | undefined): Iterable<string> {
+export function listNestedSegments(segment: SegmentDefinition | undefined): Iterable<string> {
   return segment ? segmentReferences(segment).segments.keys() : []
 }
 
@@ -136,7 +140,7 @@ export function segmentsBehind(
     const nameOf = (key: string) => `${namespace}|${key}`
     const segmentOf = (key: string) =>
       proposed.has(nameOf(key)) ? proposed.get(nameOf(key)) : definitions.segment(namespace, key)
-    return [...reachableFrom(named, (key) => segmentsIn(segmentOf(key)))]
+    return [...reachableFrom(named, (key) => listNestedSegments(segmentOf(key)))]
       .filter((key) => !proposed.has(nameOf(key)))
       .map((key) => `${nameOf(key)}|${definitions.segment(namespace, key)?.version ?? ''}`)
   })

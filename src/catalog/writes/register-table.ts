@@ -70,8 +70,8 @@ export class RegisterTable<Row, Content extends object> {
     const { actor, reason, requestId } = options
     const { kind } = this.#options
     const registerKey = `${this.#options.prefix}|${id}`
-    const held = collection.get(registerKey)
-    const before = held?.value ? held.stamp : null
+    const stored = collection.get(registerKey)
+    const before = stored?.value ? stored.stamp : null
     const change = after === null ? 'deleted' : before === null ? 'created' : 'updated'
     const [key = '', namespace = ''] = id.split('|').reverse()
     checkPreconditions({ kind, key, before: before === null ? undefined : { version: before } }, options)
@@ -89,7 +89,7 @@ export class RegisterTable<Row, Content extends object> {
     })
     const value = content && encoder.encode(JSON.stringify({ schema: 1, by: actor.name, ...content }))
     const { stamp } = await writes.write([{ key: registerKey, value }, entry], options)
-    return originOf(stamp, actor.name)
+    return toOrigin(stamp, actor.name)
   }
 
   /** Takes changed registers, and ignores those of other resources. Returns whether a row has changed. */
@@ -100,7 +100,7 @@ export class RegisterTable<Row, Content extends object> {
       const id = registerKey.slice(start.length)
       const record = this.#deps.collection.get(registerKey)
       const { by = '', ...content } = record?.value ? parse(record.value) : {}
-      const row = record?.value && this.#options.read(id, content as Partial<Content>, originOf(record.stamp, by))
+      const row = record?.value && this.#options.read(id, content as Partial<Content>, toOrigin(record.stamp, by))
       if (row) this.#rows.set(id, row)
       else this.#rows.delete(id)
     }
@@ -114,7 +114,7 @@ export function byCreation(a: Origin, b: Origin): number {
   return a.createdAt < b.createdAt ? -1 : 1
 }
 
-function originOf(stamp: string, createdBy: string): Origin {
+function toOrigin(stamp: string, createdBy: string): Origin {
   return { createdAt: new Date(wallMsOf(stamp)).toISOString(), createdBy }
 }
 

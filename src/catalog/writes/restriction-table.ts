@@ -40,13 +40,13 @@ export class RestrictionTable<Row extends Restriction, Data> {
   }
 
   get(place: Place): Row | undefined {
-    return this.#table.get(idOf(place))
+    return this.#table.get(formatId(place))
   }
 
   /** Replaces the row of the same place. `logged` is the definition for the audit log, by default the data. */
   async set(row: Place & Data, options: WriteOptions, logged?: object) {
     const { namespace: _namespace, environment: _environment, ...data } = row
-    return { ...row, ...(await this.#table.write(idOf(row), { data: data as Data }, logged ?? data, options)) }
+    return { ...row, ...(await this.#table.write(formatId(row), { data: data as Data }, logged ?? data, options)) }
   }
 
   /**
@@ -82,12 +82,12 @@ export class RestrictionTable<Row extends Restriction, Data> {
         `The environment "${environment}"${scope} is not ${this.#state}.${others && ` It is in ${others}.`}`,
       )
     }
-    for (const row of removed) await this.#table.write(idOf(row), null, null, options)
+    for (const row of removed) await this.#table.write(formatId(row), null, null, options)
     return others ? `${environment} is still ${this.#state} in ${others}: name a namespace, or * for all` : undefined
   }
 }
 
-function idOf({ namespace, environment }: Place): string {
+function formatId({ namespace, environment }: Place): string {
   return `${namespace}|${environment}`
 }
 

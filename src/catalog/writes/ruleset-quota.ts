@@ -34,7 +34,7 @@ const shareMeasured = 0.7
  * Returns the lower of the configured limit and what fits in memory. User lists take a third as much memory as flags,
  * and third-party SDKs double it, so beyond the size that always fits, free memory decides.
  */
-export function rulesetLimitOf({ ruleset, bytesMax, memory }: QuotaOptions, addedBytes = 0): number {
+export function computeRulesetLimit({ ruleset, bytesMax, memory }: QuotaOptions, addedBytes = 0): number {
   if (!memory || memory.fittingBytes >= bytesMax) return bytesMax
   const bytes = ruleset.bytes()
   if (bytes + addedBytes < shareMeasured * memory.fittingBytes) return memory.fittingBytes
@@ -66,16 +66,16 @@ export function withQuota(writes: DurableWrites, deps: QuotaOptions): LimitedWri
 function quotaError(options: QuotaOptions, changes: readonly RegisterChange[]): FlagsError | undefined {
   const { ruleset, collection } = options
   const bytes = changes.reduce((sum, { value }) => sum + (value?.length ?? 0), 0)
-  const bytesMax = rulesetLimitOf(options, bytes)
+  const bytesMax = computeRulesetLimit(options, bytes)
   if (ruleset.bytes() + bytes <= shareForNew * bytesMax) return undefined
   let more = 0
   let hasNew = false
   for (const { key, value } of changes) {
     const name = parseRegisterKey(key)
     if (!name || (name.kind === 'flag' && name.part === 'switch')) continue
-    const held = collection.get(key)?.value ?? null
-    more += (value?.length ?? 0) - (held?.length ?? 0)
-    if (value && !held) hasNew = true
+    const stored = collection.get(key)?.value ?? null
+    more += (value?.length ?? 0) - (stored?.length ?? 0)
+    if (value && !stored) hasNew = true
   }
   const room = hasNew ? shareForNew * bytesMax : bytesMax
   if (more <= 0 || ruleset.bytes() + more <= room) return undefined

@@ -17,7 +17,7 @@ export interface Written<T> {
   /** The resource that the write replaced. */
   readonly former?: T | undefined
   /** Warnings for parts of the request that have no effect or were adjusted, and for other resources that it breaks. */
-  readonly ignored?: readonly Warning[]
+  readonly warnings?: readonly Warning[]
 }
 
 export interface Deletion {
@@ -58,14 +58,14 @@ export interface ResourceStore<T, D = unknown> {
   /** Applies a JSON merge patch (RFC 7396). Writes only the changed registers. Also throws NOT_FOUND. */
   patch(namespace: string, key: string, body: unknown, options: WriteOptions): Promise<Written<T>>
   /** Parses the input of `put` or `patch` without storing it. Throws their errors for the definition itself. */
-  draft(namespace: string, change: DraftedChange, view?: Permissions): Draft<D>
+  draft(namespace: string, change: DraftedChange, permissions?: Permissions): Draft<D>
   /** Runs the checks of a write for the definition of a draft, and returns all that they find. Ignores rights. */
   preview(definition: D, options: WriteOptions): Promise<Preview<D>>
   /**
    * Replaces a resource with the result of `revise`, a body for `put`. Writes only the changed registers.
    * Also throws NOT_FOUND, and the errors of `revise`.
    */
-  revise(namespace: string, key: string, revise: (held: T) => unknown, options: WriteOptions): Promise<Written<T>>
+  revise(namespace: string, key: string, revise: (stored: T) => unknown, options: WriteOptions): Promise<Written<T>>
   remove(namespace: string, key: string, options: WriteOptions): Promise<Written<Deletion>>
   /** Returns the history of a resource, newest first, at most `limit` entries. Includes deleted resources. */
   history(namespace: string, key: string, limit?: number): readonly LogEntry[]

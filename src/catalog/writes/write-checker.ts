@@ -9,7 +9,7 @@ import type { Permissions } from '../audit-log/permissions.ts'
 import { placed } from '../model/broken-dependents.ts'
 import type { RequiredApproval, ResourceChange } from '../model/resource-change.ts'
 import { checks } from './checks.ts'
-import { type Definitions, type Finding, idOf, type PendingWrite, untouched, within } from './pending-write.ts'
+import { type Definitions, type Finding, type PendingWrite, resourceId, untouched, within } from './pending-write.ts'
 import type { WritePolicies } from './policies.ts'
 import type { WriteOptions } from './write-options.ts'
 
@@ -67,12 +67,16 @@ export class WriteChecker {
   }
 
   /** Checks and admits a single write without a pause. Throws INVALID and the errors of policies. */
-  one(change: ResourceChange, options: WriteOptions): Admitted {
+  checkWrite(change: ResourceChange, options: WriteOptions): Admitted {
     const findings = this.#findingsOfOne(change, options, this.#deps.ruleset)
     const rejected = findings.filter(({ faults }) => faults.length > 0)
     if (rejected.length > 0) throw errorOfOne(change, rejected)
     const accepted = adjusted(change, findings)
-    return { change: accepted, warnings: warningsIn(findings), options: this.#deps.policies.one(accepted, options) }
+    return {
+      change: accepted,
+      warnings: collectWarnings(findings),
+      options: this.#deps.policies.one(accepted, options),
+    }
   }
 
   /** Returns everything that `checkWrite` and the quota would object to, limited to what the caller may see. */
@@ -81,23 +85,23 @@ export class WriteChecker {
     registersOf: (after: D) => readonly RegisterChange[],
     options: WriteOptions,
   ): Preview<D> {
-    const { view } = options
-    const findings = this.#findingsOfOne(change, options, seenBy(view, this.#deps.ruleset))
+    const { permissions } = options
+    const findings = this.#findingsOfOne(change, options, seenBy(permissions, this.#deps.ruleset))
     const accepted = findings.filter(({ faults }) => faults.length === 0)
     const result = adjusted(change, accepted)
     const after = result.after as D
     const { warnings, approvals } = runAtOnce(this.forecast([result], registersOf(after), options))
-    const isSeen = ({ path }: InputIssue) => view.seesPath(path)
+    const isSeen = ({ path }: InputIssue) => permissions.seesPath(path)
     return {
       adjusted: result === change ? undefined : after,
       faults: findings.flatMap(({ faults }) => faults).filter(isSeen),
-      warnings: [...warningsIn(accepted), ...warnings].filter(isSeen),
+      warnings: [...collectWarnings(accepted), ...warnings].filter(isSeen),
       approvals,
     }
   }
 
   /** Checks the changes of a batch or an import as a whole. Throws INVALID. */
-  *all(changes: readonly ResourceChange[], options: WriteOptions): Steps<Accepted> {
+  *checkBatch(changes: readonly ResourceChange[], options: WriteOptions): Steps<Accepted> {
     const findings = yield* this.#findingsOfAll(changes, options)
     const rejected = findings.filter(rejectsBatch)
     rejectBatch(rejected.flatMap(batchIssues))
@@ -140,7 +144,7 @@ export class WriteChecker {
     const full = this.#deps.quotaError(registers)
     return {
       warnings: full ? [...warnings, rejectionWarning({ path: '', message: full.message })] : warnings,
-      approvals: approvals.filter(({ environment }) => options.view.seesEnvironment(environment)),
+      approvals: approvals.filter(({ environment }) => options.permissions.seesEnvironment(environment)),
     }
   }
 
@@ -169,7 +173,7 @@ export class WriteChecker {
     staying: Definitions = this.#deps.ruleset,
   ) {
     const { ruleset: stored, policies, stops, log, now } = this.#deps
-    const others = untouched(staying, new Set(changes.map(idOf)))
+    const others = untouched(staying, new Set(changes.map(resourceId)))
     const write: PendingWrite = {
       changes,
       options,
@@ -232,19 +236,19 @@ function adjusted(change: ResourceChange, findings: readonly Finding[]): Resourc
   return after === change.after ? change : { ...change, after }
 }
 
-function warningsIn(findings: readonly Finding[]): readonly Warning[] {
+function collectWarnings(findings: readonly Finding[]): readonly Warning[] {
   return findings.flatMap(({ warning }) => warning ?? [])
 }
 
 /** Returns the definitions without the environments that the key does not see, whose references could name flags. */
-function seenBy(view: Permissions, stored: Definitions): Definitions {
-  if (!view.environments) return stored
+function seenBy(permissions: Permissions, stored: Definitions): Definitions {
+  if (!permissions.environments) return stored
   return {
     flag(namespace, key) {
       const flag = stored.flag(namespace, key)
-      return flag && view.flag(flag)
+      return flag && permissions.flag(flag)
     },
-    flags: (namespace) => stored.flags(namespace).map((flag) => view.flag(flag)),
+    flags: (namespace) => stored.flags(namespace).map((flag) => permissions.flag(flag)),
     segment: stored.segment,
     segments: stored.segments,
   }

@@ -30,7 +30,7 @@ export interface WriteRequest {
   readonly kind: WriteKind
   readonly actor: Actor
   /** A write that exceeds these permissions throws FORBIDDEN and stores nothing. */
-  readonly view: Permissions
+  readonly permissions: Permissions
   /** The environment that the caller has named, if any. */
   readonly environment?: string | undefined
   /** Turns a patch's switch-offs into held stops. */

@@ -15,7 +15,7 @@ import {
   warnOfImpliedDefault,
 } from '../connection/read-environments.ts'
 import { readHeldStops, reportStops } from '../connection/read-stops.ts'
-import { absoluteTime, type Session, type Start, talking } from '../connection/session.ts'
+import { absoluteTime, addConnectionOptions, type Session, type Start } from '../connection/session.ts'
 import { splitSetting } from '../input/patch-from.ts'
 import { formatTable } from '../output/table.ts'
 
@@ -37,7 +37,7 @@ type Result = Readonly<Record<string, unknown>> &
 /** `eval` and `why`. */
 export function addEvaluateCommands(program: Command, start: Start): void {
   const evaluating = (name: string, description: string) =>
-    talking(program.command(name).description(description), 'namespace', 'environment')
+    addConnectionOptions(program.command(name).description(description), 'namespace', 'environment')
       .option('-u, --user <key>', "the user's targeting key")
       .option(
         '-c, --context <json>',

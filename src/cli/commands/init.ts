@@ -7,7 +7,7 @@ import type { initReport } from '../../schemas/environments.ts'
 import type { ApiClient } from '../connection/api-client.ts'
 import { pathOf } from '../connection/api-client.ts'
 import { readAvailable } from '../connection/read-optional.ts'
-import { reasonOption, type Start, talking } from '../connection/session.ts'
+import { addConnectionOptions, reasonOption, type Start } from '../connection/session.ts'
 import { confirmed } from '../input/confirm.ts'
 
 type Report = z.infer<typeof initReport>
@@ -29,7 +29,7 @@ export function addInitCommand(program: Command, start: Start): void {
     .option('--dry-run', 'show the plan without changing anything')
     .option('--yes', 'skip the confirmation')
     .addOption(reasonOption())
-  talking(init).action(
+  addConnectionOptions(init).action(
     start(
       async (
         { api, print, terminal, warn },

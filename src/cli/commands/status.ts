@@ -6,7 +6,7 @@ import { firstNames } from '../../base/text/list-text.ts'
 import { stopText } from '../../evaluation/model/stop.ts'
 import type { CompanyStatus } from '../../schemas/overview.ts'
 import type { ApiResponse } from '../../schemas/responses.ts'
-import { type Start, talking } from '../connection/session.ts'
+import { addConnectionOptions, type Start } from '../connection/session.ts'
 import { ago, utcTime } from '../output/ago.ts'
 import { entryDetails } from '../output/entry-details.ts'
 import { formatTable } from '../output/table.ts'
@@ -25,7 +25,7 @@ export function addStatusCommand(program: Command, start: Start): void {
       'show stopped flags, running releases, proposals, recent changes and node health across all namespaces',
     )
     .option('-n, --namespace <name>', 'only this namespace')
-  talking(status).action(
+  addConnectionOptions(status).action(
     start(async ({ api, print }, { namespace }: { readonly namespace?: string }) => {
       const read = <Body>(path: string, query = {}) => api.request({ method: 'GET', path, query }) as Promise<Body>
       const [company, { proposals }, { entries }, mesh] = await Promise.all([

@@ -5,7 +5,7 @@ import { parseJson } from '../../base/json/parse-json.ts'
 import { printable } from '../../base/text/printable.ts'
 import { CommandError, RejectedError } from '../command-error.ts'
 import { pathOf } from '../connection/api-client.ts'
-import { type Session, type Start, talking } from '../connection/session.ts'
+import { addConnectionOptions, type Session, type Start } from '../connection/session.ts'
 
 /** A frame of `/stream`: maps keys to versions, or to null after a deletion. */
 interface Change {
@@ -29,7 +29,7 @@ const reconnectMs = 1_000
 /** `watch`: prints changes until Ctrl-C. */
 export function addWatchCommand(program: Command, start: Start): void {
   const command = program.command('watch').description('print flag and segment changes as they happen')
-  talking(command, 'namespace').action(
+  addConnectionOptions(command, 'namespace').action(
     start(async (session) => {
       let last = ''
       for (;;) {

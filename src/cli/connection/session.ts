@@ -55,7 +55,7 @@ const scopeHelp = {
 } as const
 
 /** Adds the common options, and those of `scope`. */
-export function talking(command: Command, ...scope: readonly (keyof typeof scopeHelp)[]): Command {
+export function addConnectionOptions(command: Command, ...scope: readonly (keyof typeof scopeHelp)[]): Command {
   for (const [flags, description] of scope.map((name) => scopeHelp[name])) command.option(flags, description)
   return command
     .option('--url <urls>', 'URLs of nodes')

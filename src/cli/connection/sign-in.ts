@@ -88,9 +88,9 @@ export async function readFreshProfile(name: string | undefined, env: NodeJS.Pro
   if (!isDue(profile) || env.FLAGS_API_KEY) return profile
   return locked(`${profilesFile(env)}.lock`, async () => {
     // Another command may have renewed it. A renewal works once.
-    const held = readProfile(name, env)
-    if (!held || !isDue(held)) return held
-    const renewed = { ...held, ...(await renew(held)) }
+    const existing = readProfile(name, env)
+    if (!existing || !isDue(existing)) return existing
+    const renewed = { ...existing, ...(await renew(existing)) }
     const { current, profiles } = readProfiles(env)
     writeProfiles({ ...(current && { current }), profiles: { ...profiles, [name ?? current ?? '']: renewed } }, env)
     return renewed

@@ -62,14 +62,14 @@ export function refreshMesh(): void {
 
 async function look(): Promise<void> {
   isSoon = false
-  const turn = ++asked
+  const requestNumber = ++asked
   try {
     const seen = await get<MeshView>('/mesh')
-    if (turn > shown) take(seen)
-    shown = Math.max(shown, turn)
+    if (requestNumber > shown) take(seen)
+    shown = Math.max(shown, requestNumber)
     noteLoad('mesh')
   } catch (error) {
-    if (turn > shown) noteLoad('mesh', error)
+    if (requestNumber > shown) noteLoad('mesh', error)
   }
   if (isSoon) return
   clearTimeout(timer)

@@ -26,26 +26,26 @@ function useLoaded<T>(
 ): void {
   const isLost = lostSince.value !== undefined
   /** The number of the last request, and of the last request whose response is shown or not wanted. */
-  const turns = useRef({ asked: 0, done: 0 }).current
+  const requests = useRef({ asked: 0, done: 0 }).current
   useEffect(() => {
     return () => {
-      turns.done = turns.asked
+      requests.done = requests.asked
     }
   }, [name, isLost])
   useEffect(() => {
     let isLast = true
     let timer: ReturnType<typeof setTimeout> | undefined
     function ask(): void {
-      const turn = ++turns.asked
+      const requestNumber = ++requests.asked
       load().then(
         (body) => {
-          if (turn <= turns.done) return
-          turns.done = turn
+          if (requestNumber <= requests.done) return
+          requests.done = requestNumber
           take(body)
         },
         (error: unknown) => {
-          if (turn <= turns.done) return
-          turns.done = turn
+          if (requestNumber <= requests.done) return
+          requests.done = requestNumber
           if (error instanceof Problem) fail(error)
           const waitMs = retryMsOf(error)
           if (isLast && waitMs !== undefined) timer = setTimeout(ask, waitMs)

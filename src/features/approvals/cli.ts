@@ -4,7 +4,13 @@ import { printable } from '../../base/text/printable.ts'
 import { personPrefix } from '../../catalog/audit-log/log-entry.ts'
 import { CommandError } from '../../cli/command-error.ts'
 import { pathOf } from '../../cli/connection/api-client.ts'
-import { parseCount, reasonOption, type Session, type Start, talking } from '../../cli/connection/session.ts'
+import {
+  addConnectionOptions,
+  parseCount,
+  reasonOption,
+  type Session,
+  type Start,
+} from '../../cli/connection/session.ts'
 import { ago, utcTime } from '../../cli/output/ago.ts'
 import { restrictedPlace } from '../../cli/output/change-text.ts'
 import { describeReport } from '../../cli/output/import-report.ts'
@@ -36,7 +42,7 @@ export function addProtectCommand(program: Command, start: Start): void {
     .option('--approvals <number>', 'number of approvers, not counting the author (default: 1)', parseCount)
     .addOption(new Option('--remove', 'allow changes without approval').conflicts('approvals'))
     .addOption(reasonOption())
-  talking(protect, 'mesh').action(
+  addConnectionOptions(protect, 'mesh').action(
     start(async ({ api, print, namespace }, environment: string | undefined, options: ProtectOptions) => {
       const { approvals, remove, reason } = options
       if (environment === undefined) {
@@ -63,7 +69,10 @@ export function addProtectCommand(program: Command, start: Start): void {
 export function addProposalCommands(program: Command, start: Start): void {
   const proposals = program.command('proposals').description('review changes that are waiting for approval')
 
-  talking(proposals.command('list', { isDefault: true }).description('list the open proposals'), 'namespaces').action(
+  addConnectionOptions(
+    proposals.command('list', { isDefault: true }).description('list the open proposals'),
+    'namespaces',
+  ).action(
     start(async ({ api, print, namespace }) => {
       const response = await api.request({ method: 'GET', path: '/proposals', query: { namespace } })
       await print(response, () => proposalsTable((response as { proposals: readonly Proposal[] }).proposals))
@@ -71,7 +80,9 @@ export function addProposalCommands(program: Command, start: Start): void {
   )
 
   const withId = (name: string, description: string) =>
-    talking(proposals.command(name).description(description).argument('<id>', 'ID from flags-mesh proposals list'))
+    addConnectionOptions(
+      proposals.command(name).description(description).argument('<id>', 'ID from flags-mesh proposals list'),
+    )
 
   withId('show', 'show the changes and opinions').action(
     start(async ({ api, print, terminal }, id: string) => {

@@ -10,7 +10,7 @@ import type { Protection } from './protections.ts'
 /** A signed-in person. */
 export interface Person extends Pick<Actor, 'id' | 'name'> {
   readonly claims: Claims
-  readonly view: Permissions
+  readonly permissions: Permissions
 }
 
 export interface ProposalStatus extends Proposal {
@@ -60,7 +60,7 @@ export interface Proposals {
   /** Returns the changes for approvers. See `ServedBefore`. */
   shownChanges(proposal: ProposalStatus): readonly ResourceChange[]
   /** Returns whether a view includes all changes of a proposal. */
-  covers(view: Permissions, proposal: Pick<Proposal, 'changes'>): boolean
+  covers(permissions: Permissions, proposal: Pick<Proposal, 'changes'>): boolean
 }
 
 export type NewOpinion = Pick<Opinion, 'agrees' | 'comment'>

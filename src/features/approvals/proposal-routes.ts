@@ -45,7 +45,7 @@ export function proposalRoutes(app: App, deps: ProposalResponseDeps): void {
       const { namespace } = request.query
       const isAsked = ({ changes }: ProposalStatus) =>
         namespace === undefined || changes.some((change) => change.namespace === namespace)
-      const shown = (await proposals.list()).filter((one) => isAsked(one) && proposals.covers(request.view, one))
+      const shown = (await proposals.list()).filter((one) => isAsked(one) && proposals.covers(request.permissions, one))
       return { proposals: shown.map((status) => proposalResponse(request, deps, status, false)) }
     },
   })
@@ -71,10 +71,13 @@ export function proposalRoutes(app: App, deps: ProposalResponseDeps): void {
 }
 
 /** Throws NOT_FOUND for proposals that the caller may not see. */
-async function visible({ view, params }: FastifyRequest, { proposals }: ProposalResponseDeps): Promise<ProposalStatus> {
+async function visible(
+  { permissions, params }: FastifyRequest,
+  { proposals }: ProposalResponseDeps,
+): Promise<ProposalStatus> {
   const { id } = params as z.infer<typeof idParams>
   const status = await proposals.get(id)
-  if (proposals.covers(view, status)) return status
+  if (proposals.covers(permissions, status)) return status
   throw new FlagsError('NOT_FOUND', `There is no open proposal "${id}" on which your role allows this action.`)
 }
 

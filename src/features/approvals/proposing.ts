@@ -18,9 +18,9 @@ export type ProposalResponseDeps = Pick<RouteServices, 'catalog' | 'node' | 'set
 /** Returns the caller as a person, or undefined for API keys, CI jobs and readers, which cannot approve. */
 export function personOf({ caller }: FastifyRequest): Person | undefined {
   const session = sessionOf(caller)
-  const view = caller && permissionsWithRole(caller, 'write')
-  if (!session || session.issuer !== undefined || !view) return undefined
-  return { id: session.id, name: session.name, claims: session.claims, view }
+  const permissions = caller && permissionsWithRole(caller, 'write')
+  if (!session || session.issuer !== undefined || !permissions) return undefined
+  return { id: session.id, name: session.name, claims: session.claims, permissions }
 }
 
 /** Returns the URL of the page that shows a proposal. */
@@ -35,10 +35,10 @@ export function proposalResponse(
   status: ProposalStatus,
   isWhole: boolean,
 ): object {
-  const { view } = request
+  const { permissions } = request
   const { id, state, author, reason, required, stamp } = status
   const person = personOf(request)
-  const seen = (definition: object | null) => (definition ? view.flag(definition) : undefined)
+  const seen = (definition: object | null) => (definition ? permissions.flag(definition) : undefined)
   // Complete, because people approve what they see.
   const { proposals } = deps
   const { ruleset } = deps.catalog
@@ -79,8 +79,8 @@ export async function wholeProposalResponse(
   status: ProposalStatus,
   ofWrite: readonly Warning[] = [],
 ): Promise<object> {
-  const found = await deps.warningCollector.ofChanges(status.changes, request.view)
-  const adjusted = ofWrite.filter(({ path }) => request.view.seesPath(path))
+  const found = await deps.warningCollector.ofChanges(status.changes, request.permissions)
+  const adjusted = ofWrite.filter(({ path }) => request.permissions.seesPath(path))
   const warnings = shownWarnings([...takeBodyWarnings(request), ...adjusted, ...found])
   return { ...proposalResponse(request, deps, status, true), ...(warnings.length > 0 && { warnings }) }
 }

@@ -43,13 +43,13 @@ export function protectionRoutes(
       },
     },
     schema: { querystring: listQuery },
-    handler({ view, query }) {
-      const namespaces = view.namespacesAsked(query.namespace)
+    handler({ permissions, query }) {
+      const namespaces = permissions.namespacesAsked(query.namespace)
       const seen = protections.list(namespaces).filter((one) => {
         const isAsked = query.environment === undefined || query.environment === one.environment
-        return isAsked && view.within(one.namespace).seesEnvironment(one.environment)
+        return isAsked && permissions.within(one.namespace).seesEnvironment(one.environment)
       })
-      return { protections: seen.map((protection) => view.authored(protection)) }
+      return { protections: seen.map((protection) => permissions.authored(protection)) }
     },
   })
 

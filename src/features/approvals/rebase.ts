@@ -1,6 +1,6 @@
 import { clashes, merged } from '../../authoring/edits/merge-edits.ts'
 import type { ResourceChange } from '../../catalog/model/resource-change.ts'
-import { allSettingsIn } from '../../catalog/writes/protected-effects.ts'
+import { collectSettings } from '../../catalog/writes/protected-effects.ts'
 import type { FlagDefinition } from '../../evaluation/model/model.ts'
 import { sameJson } from '../../evaluation/model/values/same-json.ts'
 
@@ -18,7 +18,7 @@ export function rebased(
   if (kind === 'segment' || after === null) return sameJson(before, held) ? after : 'outdated'
   const isEqual = (seen: object, current: object) =>
     protectedEnvironments.every((name) =>
-      sameJson(allSettingsIn(seen as FlagDefinition, name), allSettingsIn(current as FlagDefinition, name)),
+      sameJson(collectSettings(seen as FlagDefinition, name), collectSettings(current as FlagDefinition, name)),
     )
   if (!isEqual(before, held) || clashes(before, after, held).length > 0) return 'outdated'
   const next = merged(before, after, held, new Set())

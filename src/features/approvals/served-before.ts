@@ -6,8 +6,13 @@ import type { LogEntry } from '../../catalog/audit-log/log-entry.ts'
 import { ChangeSummary } from '../../catalog/model/change-summary.ts'
 import type { ResourceChange } from '../../catalog/model/resource-change.ts'
 import { withoutProvenance } from '../../catalog/model/resource-change.ts'
-import { joinParts, wholeKeyOf } from '../../catalog/model/segment-parts.ts'
-import { type Definitions, isOnIn, segmentsIn, segmentsUsedIn } from '../../catalog/writes/protected-effects.ts'
+import { findWholeKey, joinParts } from '../../catalog/model/segment-parts.ts'
+import {
+  type Definitions,
+  findUsedSegments,
+  isOnIn,
+  listNestedSegments,
+} from '../../catalog/writes/protected-effects.ts'
 import { defaultEnvironment, pickTargeting, settingsIn } from '../../evaluation/model/effective-settings.ts'
 import type { FlagDefinition, Segment, SegmentDefinition } from '../../evaluation/model/model.ts'
 import { flagReferences, reachableFrom } from '../../evaluation/model/references.ts'
@@ -84,7 +89,7 @@ export class ServedBefore {
   #unused(): (namespace: string, key: string) => boolean {
     const used = new Set(
       this.#proposal.environments.flatMap(({ namespace, environment }) =>
-        [...segmentsUsedIn(this.#deps.ruleset, namespace, environment)].map((key) => `${namespace}|${key}`),
+        [...findUsedSegments(this.#deps.ruleset, namespace, environment)].map((key) => `${namespace}|${key}`),
       ),
     )
     return (namespace, key) => !used.has(`${namespace}|${key}`)
@@ -96,7 +101,7 @@ export class ServedBefore {
     const found = new Map<string, ResourceChange>()
     for (const version of this.#proposal.segments) {
       const [namespace = '', name = ''] = version.split('|')
-      const key = wholeKeyOf(name, (one) => segment(namespace, one))
+      const key = findWholeKey(name, (one) => segment(namespace, one))
       const held = segment(namespace, key)
       if (!held || !unused(namespace, name) || found.has(`${namespace}|${key}`)) continue
       const after = withoutProvenance(joinParts(held as Segment, (one) => segment(namespace, one)))
@@ -117,7 +122,7 @@ export class ServedBefore {
   #refersTo(flag: FlagDefinition, namespace: string, segment: string): boolean {
     const names = this.#proposal.environments.map(({ environment }) => environment)
     const named = names.flatMap((name) => [...flagReferences(settingsIn(flag, name).targeting).segments.keys()])
-    return reachableFrom(named, (key) => segmentsIn(this.#deps.ruleset.segment(namespace, key))).has(segment)
+    return reachableFrom(named, (key) => listNestedSegments(this.#deps.ruleset.segment(namespace, key))).has(segment)
   }
 
   /** Returns a segment before the write `version`, or undefined if the log no longer has it. */

@@ -2,7 +2,7 @@ import { isObject } from '../../base/is-object.ts'
 import { nodeTime } from '../../base/node-time.ts'
 import type { LogEntry } from '../../catalog/audit-log/log-entry.ts'
 import type { ResourceChange } from '../../catalog/model/resource-change.ts'
-import { wholeKeyOf } from '../../catalog/model/segment-parts.ts'
+import { findWholeKey } from '../../catalog/model/segment-parts.ts'
 import type { Catalog } from '../../catalog/ports.ts'
 import { affects, onlyPauses, segmentsUsedBy } from '../../catalog/writes/protected-effects.ts'
 import type { FlagDefinition } from '../../evaluation/model/model.ts'
@@ -125,7 +125,7 @@ function* servedSegments(
     yield
     for (const key of usedBy(flag)) {
       const write = writes.get(key)
-      const segment = write && wholeKeyOf(key, (one) => ruleset.segment(namespace, one))
+      const segment = write && findWholeKey(key, (one) => ruleset.segment(namespace, one))
       if (!write || !segment || found.has(segment)) continue
       const history = log.history(namespace, 'flag', flag.key, searchedEntriesMax)
       const unused = history.findIndex(({ after }) => !usedBy(after).has(key))

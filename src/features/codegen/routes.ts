@@ -92,7 +92,7 @@ export function manifestRoute(app: App, { catalog, documents, logger, meter, tra
       const scope = scopeOfRequest(request)
       warnOfScope(reply, meter, scope, catalog.ruleset)
       const all = await book.of(scope)
-      const isForPage = !request.view.sees('definitions')
+      const isForPage = !request.permissions.sees('definitions')
       const seen = isForPage ? forPages(all, (key) => catalog.ruleset.flag(scope.namespace, key)) : all
       addWarning(reply, reportOmitted(scope, seen))
       reply.header('x-manifest-capabilities', 'read')

@@ -1,6 +1,6 @@
 import { Argument, type Command } from 'commander'
 import { pathOf } from '../../cli/connection/api-client.ts'
-import { reasonOption, type Start, talking } from '../../cli/connection/session.ts'
+import { addConnectionOptions, reasonOption, type Start } from '../../cli/connection/session.ts'
 import { formatTable } from '../../cli/output/table.ts'
 import { defaultAlgorithms } from './model/with-default-algorithm.ts'
 import type { AlgorithmList } from './routes.ts'
@@ -12,7 +12,7 @@ export function addDefaultAlgorithmCommand(program: Command, start: Start): void
     .description('set the bucketing algorithm for new rollouts to suit third-party SDKs, or list the current settings')
     .addArgument(new Argument('[algorithm]', 'the server whose SDKs you use').choices(defaultAlgorithms))
     .addOption(reasonOption())
-  talking(command, 'namespace').action(
+  addConnectionOptions(command, 'namespace').action(
     start(async ({ api, print, namespace }, algorithm: string | undefined, { reason }: { reason?: string }) => {
       if (algorithm === undefined) {
         const response = await api.request({ method: 'GET', path: '/default-algorithms', query: { namespace } })

@@ -24,10 +24,10 @@ export function defaultAlgorithmRoutes(app: App, settings: DefaultAlgorithms, ru
       operation: { tag: 'Flags', summary: 'List the algorithms of new percentages', responses: { 200: listResponse } },
     },
     schema: { querystring: z.strictObject({ namespace: key.optional().describe('Default: all') }) },
-    handler({ view, query }) {
-      const namespaces = view.namespacesAsked(query.namespace)
+    handler({ permissions, query }) {
+      const namespaces = permissions.namespacesAsked(query.namespace)
       const seen = settings.list().filter(({ namespace }) => namespaces?.includes(namespace) ?? true)
-      return { algorithms: seen.map((setting) => view.authored(setting)) }
+      return { algorithms: seen.map((setting) => permissions.authored(setting)) }
     },
   })
 

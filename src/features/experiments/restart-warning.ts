@@ -6,11 +6,11 @@ import type { OutcomeTracker } from './model/outcome-tracker.ts'
 
 /** Warns of a change after which the subjects of an experiment no longer count. */
 export function restartWarning(ruleset: Ruleset, outcomes: OutcomeTracker): Warn<FlagDefinition> {
-  return (after, view, before) => {
+  return (after, permissions, before) => {
     if (!before?.experiment || !after.experiment) return []
     const environments = new Set([defaultEnvironment, ...ruleset.others(after.namespace).environments.keys()])
     const users = [...environments]
-      .filter((name) => view.seesEnvironment(name))
+      .filter((name) => permissions.seesEnvironment(name))
       .reduce((sum, name) => sum + outcomes.endedBy(before, after, name), 0)
     if (users === 0) return []
     const message = `restarts: its ${users} users and their events no longer count. Undo the change within an hour to keep them`

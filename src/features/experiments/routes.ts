@@ -36,7 +36,7 @@ export function experimentRoute(app: App, { catalog: { ruleset }, tracker, compa
       if (!flag) throw flagNotFound(key)
       const inForce = ruleset.environment(namespace, environment)
       warnOfEnvironment(reply, meter, request.query, inForce)
-      const measured = request.view.measured(environment, inForce)
+      const measured = request.permissions.measured(environment, inForce)
       const report = tracker.experiment(flag, measured, nodeTime.wallMs())
       if (!report)
         throw new FlagsError('NOT_FOUND', `The flag "${key}" has no experiment. Add one with PATCH {"experiment": …}.`)

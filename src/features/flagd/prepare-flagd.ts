@@ -1,6 +1,6 @@
 import { isProduction } from '../../base/production.ts'
 import type { Catalog } from '../../catalog/ports.ts'
-import { limitsFor, memoryBytes } from '../../http/transport/memory.ts'
+import { computeLimits, memoryBytes } from '../../http/transport/memory.ts'
 import type { App } from '../../http/types.ts'
 import { preparation } from './flagd-export.ts'
 
@@ -82,7 +82,7 @@ function scopesOf(ruleset: PrepareDeps['catalog']['ruleset']) {
     return [...new Set(['default', ...own])].map((environment) => ({ namespace, environment }))
   })
   const rankOf = (environment: string) => (isProduction(environment) ? 0 : environment === 'default' ? 1 : 2)
-  let flagsLeft = limitsFor(memoryBytes()).translatedFlags / 2
+  let flagsLeft = computeLimits(memoryBytes()).translatedFlags / 2
   return all
     .sort((a, b) => rankOf(a.environment) - rankOf(b.environment))
     .slice(0, scopesMax)

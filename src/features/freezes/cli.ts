@@ -1,6 +1,6 @@
 import type { Command } from 'commander'
 import { pathOf } from '../../cli/connection/api-client.ts'
-import { absoluteTime, reasonOption, type Start, talking } from '../../cli/connection/session.ts'
+import { absoluteTime, addConnectionOptions, reasonOption, type Start } from '../../cli/connection/session.ts'
 import { restrictedPlace } from '../../cli/output/change-text.ts'
 import { formatTable } from '../../cli/output/table.ts'
 import { UsageError } from '../../config/option-parser.ts'
@@ -23,7 +23,7 @@ export function addFreezeCommand(program: Command, start: Start): void {
     .option('--from <time>', 'start (default: now)', absoluteTime)
     .option('--remove', 'allow changes again')
     .addOption(reasonOption())
-  talking(command, 'mesh').action(
+  addConnectionOptions(command, 'mesh').action(
     start(async ({ api, print, namespace }, environment: string | undefined, options: FreezeOptions) => {
       const { from, until, remove, reason } = options
       if (environment === undefined) {

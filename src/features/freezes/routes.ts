@@ -50,13 +50,13 @@ export function freezeRoutes(app: App, freezes: Freezes, ruleset: Ruleset): void
       },
     },
     schema: { querystring: listQuery },
-    handler({ view, query }) {
-      const namespaces = view.namespacesAsked(query.namespace)
+    handler({ permissions, query }) {
+      const namespaces = permissions.namespacesAsked(query.namespace)
       const seen = freezes
         .list(namespaces)
-        .filter((one) => view.within(one.namespace).seesEnvironment(one.environment))
+        .filter((one) => permissions.within(one.namespace).seesEnvironment(one.environment))
         .filter((one) => (query.environment ?? one.environment) === one.environment)
-      return { freezes: seen.map((freeze) => view.authored(freeze)) }
+      return { freezes: seen.map((freeze) => permissions.authored(freeze)) }
     },
   })
 

@@ -1,7 +1,7 @@
 import type { Command } from 'commander'
 import { printable } from '../../base/text/printable.ts'
 import { pathOf } from '../../cli/connection/api-client.ts'
-import { reasonOption, type Start, talking } from '../../cli/connection/session.ts'
+import { addConnectionOptions, reasonOption, type Start } from '../../cli/connection/session.ts'
 import { formatTable } from '../../cli/output/table.ts'
 import type { PatternList } from './routes.ts'
 
@@ -18,7 +18,7 @@ export function addKeyPatternCommand(program: Command, start: Start): void {
     .argument('[pattern]', "such as '^[a-z]+(-[a-z0-9]+)*$'")
     .option('--remove', 'accept all keys again')
     .addOption(reasonOption())
-  talking(command, 'namespace').action(
+  addConnectionOptions(command, 'namespace').action(
     start(async ({ api, print, namespace }, pattern: string | undefined, { remove, reason }: KeyPatternOptions) => {
       const target = { path: pathOf('key-patterns', namespace ?? 'default'), query: { reason } }
       if (remove) {

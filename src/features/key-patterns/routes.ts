@@ -37,10 +37,10 @@ export function keyPatternRoutes(app: App, keyPatterns: KeyPatterns, ruleset: Ru
       },
     },
     schema: { querystring: z.strictObject({ namespace: key.optional().describe('Default: all') }) },
-    handler({ view, query }) {
-      const namespaces = view.namespacesAsked(query.namespace)
+    handler({ permissions, query }) {
+      const namespaces = permissions.namespacesAsked(query.namespace)
       const seen = keyPatterns.list().filter((one) => namespaces?.includes(one.namespace) ?? true)
-      return { patterns: seen.map((pattern) => view.authored(pattern)) }
+      return { patterns: seen.map((pattern) => permissions.authored(pattern)) }
     },
   })
 

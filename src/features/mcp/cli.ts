@@ -2,7 +2,7 @@ import type { Command } from 'commander'
 import manifest from '../../../package.json' with { type: 'json' }
 import { parseJson } from '../../base/json/parse-json.ts'
 import { CommandError, RejectedError } from '../../cli/command-error.ts'
-import { openSession, type SessionOptions, talking } from '../../cli/connection/session.ts'
+import { addConnectionOptions, openSession, type SessionOptions } from '../../cli/connection/session.ts'
 import type { Terminal } from '../../cli/output/terminal.ts'
 import { type AgentApi, ApiRejection } from './api.ts'
 
@@ -21,7 +21,7 @@ export function addMcpCommand(program: Command, _start: unknown, env: NodeJS.Pro
     .description('run a Model Context Protocol (MCP) server for AI agents over stdio')
     .option('--read-only', 'offer only read-only tools')
     .addHelpText('after', help)
-  talking(command, 'namespace', 'environment').action(async () => {
+  addConnectionOptions(command, 'namespace', 'environment').action(async () => {
     const options: SessionOptions & { readonly readOnly?: boolean } = command.optsWithGlobals()
     const { api, namespace, environment } = await openSession(options, env, terminal)
     if (process.stdin.isTTY)

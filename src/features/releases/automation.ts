@@ -7,7 +7,7 @@ import { yieldEvery } from '../../base/pauses/yield-every.ts'
 import { banditActor, guardActor, releaseActor } from '../../catalog/audit-log/log-entry.ts'
 import { unrestricted } from '../../catalog/audit-log/permissions.ts'
 import type { Catalog } from '../../catalog/ports.ts'
-import { emergency } from '../../catalog/writes/stops/intent.ts'
+import { killSwitchIntent } from '../../catalog/writes/stops/intent.ts'
 import type { WriteKind } from '../../catalog/writes/write-kinds.ts'
 import type { WriteRequest } from '../../catalog/writes/write-options.ts'
 import type { WriteSlot } from '../../catalog/writes/write-slot.ts'
@@ -23,7 +23,7 @@ import type { FlagChange } from './model/guard-stop.ts'
 import { RateHistory } from './model/rate-history.ts'
 import type { WaitingReleases } from './model/waiting-releases.ts'
 
-const lookEveryMs = 3_000
+const checkEveryMs = 3_000
 /** Errors of a change to a flag that was changed or deleted meanwhile. */
 const outdatedCodes: readonly ErrorCode[] = ['VERSION_MISMATCH', 'FLAG_NOT_FOUND']
 
@@ -50,7 +50,7 @@ export function automateRollouts(deps: AutomationDeps) {
   const rates = new RateHistory(outcomes.tracker)
   const stopped = new AbortController()
 
-  async function look(): Promise<void> {
+  async function checkRollouts(): Promise<void> {
     const { guarded, bandits: moved, waiting, ids } = outcomes.inForce()
     for (const rollout of moved) {
       const change = bandits.judge(rollout, now().wallMs, rank())
@@ -85,13 +85,19 @@ export function automateRollouts(deps: AutomationDeps) {
   async function runChecks(): Promise<void> {
     for (;;) {
       // Also waits before the first check, because the node is still starting.
-      await delay(lookEveryMs, undefined, { ref: false, signal: stopped.signal }).catch(() => undefined)
+      await delay(checkEveryMs, undefined, { ref: false, signal: stopped.signal }).catch(() => undefined)
       if (stopped.signal.aborted) return
-      await look().catch((error) => logger.error({ err: error }, 'failed to check guards'))
+      await checkRollouts().catch((error) => logger.error({ err: error }, 'failed to check guards'))
     }
   }
 
-  return { look, rates, start: () => void runChecks(), stop: () => stopped.abort(), known: () => checker.known() }
+  return {
+    checkRollouts,
+    rates,
+    start: () => void runChecks(),
+    stop: () => stopped.abort(),
+    known: () => checker.known(),
+  }
 }
 
 /**
@@ -107,13 +113,13 @@ async function writeChange(change: FlagChange, by: string, kind: WriteKind, deps
   const request: WriteRequest = {
     kind,
     actor,
-    view: unrestricted,
+    permissions: unrestricted,
     reason: reason + alone,
     ifMatch: basis ? undefined : version,
     // A guard waits for no other node, because the next flag can need it too.
     ...(kind === 'guard' && { ack: { ack: 'none' } }),
   }
-  const intentOf = () => stop && emergency(stop.action, stop.environment)
+  const intentOf = () => stop && killSwitchIntent(stop.action, stop.environment)
   try {
     await catalog.write(request, async (options) => {
       // A step would lose to an unseen pause in the merge, but reach more users until then. The next check repeats it.

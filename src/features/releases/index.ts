@@ -10,7 +10,7 @@ import { allGuardsRoute, eventsRoute, guardsRoute } from './routes.ts'
 export interface Releases extends Feature {
   readonly waiting: Pick<WaitingReleases, 'list'>
   /** Checks all rollouts once. `start` repeats this. */
-  look(): Promise<void>
+  checkRollouts(): Promise<void>
 }
 
 /** Acts on measured outcomes: releases take their steps, guards stop them, and bandits move weights. */
@@ -37,8 +37,8 @@ export function releasesFeature(node: NodeServices, { outcomes, comparisons }: E
       for (const addRoute of [guardsRoute, allGuardsRoute, eventsRoute])
         addRoute(app, { ...services, tracker: outcomes.tracker, comparisons, releases, rates })
     },
-    warnings: (after, view, before) =>
-      before ? endedWarnings(view.flag(before), view.flag(after), node.now().wallMs) : [],
+    warnings: (after, permissions, before) =>
+      before ? endedWarnings(permissions.flag(before), permissions.flag(after), node.now().wallMs) : [],
     metrics: (registry) => addGuardMetric(registry, known),
   }
 }

@@ -46,7 +46,7 @@ export function guardsRoute(
       if (!flag) throw flagNotFound(request.params.key)
       const inForce = ruleset.environment(namespace, environment)
       warnOfEnvironment(reply, meter, request.query, inForce)
-      const measured = request.view.measured(environment, inForce)
+      const measured = request.permissions.measured(environment, inForce)
       const missing = await comparisons.missingOf(flag, measured)
       const own = missing.filter(({ kind }) => kind !== 'experiment')
       const nowMs = nodeTime.wallMs()
@@ -75,8 +75,8 @@ export function allGuardsRoute(app: App, { catalog: { ruleset }, tracker, compar
       operation: { tag: 'Experiments', summary: 'List the guarded rollouts', responses: { 200: allGuardsResponse } },
     },
     schema: { querystring: scopeQuery },
-    async handler({ query: { namespace, environment }, view }) {
-      const measured = view.measured(environment, ruleset.environment(namespace, environment))
+    async handler({ query: { namespace, environment }, permissions }) {
+      const measured = permissions.measured(environment, ruleset.environment(namespace, environment))
       const missing = (await comparisons.missing()).filter(
         (one) => one.kind === 'guards' && one.namespace === namespace && one.environment === measured,
       )

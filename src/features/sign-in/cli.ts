@@ -3,7 +3,7 @@ import { roles } from '../../base/roles.ts'
 import { RejectedError } from '../../cli/command-error.ts'
 import { roleText } from '../../cli/commands/access/keys.ts'
 import { type ApiClient, pathOf } from '../../cli/connection/api-client.ts'
-import { reasonOption, type Start, talking } from '../../cli/connection/session.ts'
+import { addConnectionOptions, reasonOption, type Start } from '../../cli/connection/session.ts'
 import { formatList } from '../../cli/output/table.ts'
 import { UsageError } from '../../config/option-parser.ts'
 import type { GrantList, ListedGrant } from './grant-schemas.ts'
@@ -33,7 +33,7 @@ export function addPeopleCommands(program: Command, start: Start): void {
     .option('--issuer <url>', 'for CI jobs: the issuer of their tokens')
     .option('--reviewed', 'for CI jobs: their changes need no approval, because pull requests are the review')
     .addOption(reasonOption())
-  talking(allow).action(
+  addConnectionOptions(allow).action(
     start(async ({ api, print }, text: string, options: AllowOptions) => {
       const { role, namespace, environment, issuer, reviewed, reason } = options
       const [, claim, value] = /^([^=]+)=(.+)$/.exec(text) ?? []
@@ -45,7 +45,7 @@ export function addPeopleCommands(program: Command, start: Start): void {
     }),
   )
 
-  talking(people.command('list', { isDefault: true }).description('list the rights')).action(
+  addConnectionOptions(people.command('list', { isDefault: true }).description('list the rights')).action(
     start(async ({ api, print }) => {
       const response = await api.request({ method: 'GET', path: '/grants' })
       await print(response, () => tableOf((response as GrantList).grants))
@@ -57,7 +57,7 @@ export function addPeopleCommands(program: Command, start: Start): void {
     .description('revoke a grant, and end the sessions that depend on it')
     .argument('<id>', 'as shown by people list')
     .option('--yes', 'do not warn if you lose your own access')
-  talking(remove).action(
+  addConnectionOptions(remove).action(
     start(async ({ api, print, warn }, id: string, { yes }: { readonly yes?: boolean }) => {
       const { grants } = (await api.request({ method: 'GET', path: '/grants' })) as GrantList
       await api.request({ method: 'DELETE', path: pathOf('grants', id) })
@@ -74,7 +74,7 @@ export function addPeopleCommands(program: Command, start: Start): void {
     .description("end all of a person's sessions, so that they have to enter their password again")
     .argument('<name>', 'name or ID, as shown in the history')
     .addOption(reasonOption())
-  talking(end).action(
+  addConnectionOptions(end).action(
     start(async ({ api, print, warn }, name: string, { reason }: { readonly reason?: string }) => {
       await api.request({ method: 'DELETE', path: pathOf('sessions', name), query: { reason } })
       const unknown = await whyUnknown(api, name)

@@ -171,7 +171,7 @@ export class SignIn {
     // A repeated token writes nothing.
     if (rights.endedSessions.endedMs(who) >= iat * 1_000) return
     const actor = { id: 'provider', name: new URL(this.#issuer).host, from: ip }
-    await rights.write({ kind: 'change', actor, view: unrestricted, requestId: id }, (options) =>
+    await rights.write({ kind: 'change', actor, permissions: unrestricted, requestId: id }, (options) =>
       rights.endedSessions.end(who, options),
     )
   }

@@ -69,11 +69,11 @@ function environmentUsageRoute(app: App, { catalog: { ruleset }, usage }: UsageD
       },
     },
     schema: { querystring: z.strictObject({ namespace, environment }) },
-    async handler({ query, view }) {
+    async handler({ query, permissions }) {
       const counts = await yieldEvery(environmentUsage(usage, nodeTime.now(), query.namespace))
       const created = ruleset.startingOff(query.namespace)
       const names = [defaultEnvironment, ...[...ruleset.others(query.namespace).environments.keys()].sort()]
-      const seen = names.filter((name) => view.seesEnvironment(name) && (query.environment ?? name) === name)
+      const seen = names.filter((name) => permissions.seesEnvironment(name) && (query.environment ?? name) === name)
       return {
         environments: seen.map((name) => ({
           name,
@@ -127,7 +127,7 @@ function flagUsageRoute(app: App, { catalog: { ruleset }, meter, usage }: UsageD
           from === undefined || to === undefined ? part : { from: timeOf(from), to: timeOf(to), ...part },
         ),
         clients,
-        ...(request.view.authors && services.length > 0 && { services }),
+        ...(request.permissions.authors && services.length > 0 && { services }),
       }
     },
   })
@@ -150,14 +150,14 @@ function allUsageRoute(app: App, { catalog: { ruleset }, usage }: UsageDeps): vo
       const now = nodeTime.now()
       const { hours } = request.query
       const fromMs = (Math.floor(now.wallMs / hourMs) - hours + 1) * hourMs
-      const namespaces = request.view.namespacesAsked(request.query.namespace)
+      const namespaces = request.permissions.namespacesAsked(request.query.namespace)
       const query = {
         fromMs,
         hours,
         wants: (cell: { readonly namespace: string; readonly environment: string }) =>
           (namespaces?.includes(cell.namespace) ?? true) &&
           (request.query.environment ?? cell.environment) === cell.environment &&
-          request.view.seesScope(cell),
+          request.permissions.seesScope(cell),
       }
       const { isPartial, countedSinceMs, flags, missed } = await yieldEvery(allUsage(usage, now, query))
       return {
@@ -186,7 +186,7 @@ function allUsageRoute(app: App, { catalog: { ruleset }, usage }: UsageDeps): vo
 /** Returns the environments that a request covers, or undefined for all. */
 function environmentsAsked(request: FastifyRequest): readonly string[] | undefined {
   const { environment } = request.query as { readonly environment?: string }
-  return environment === undefined ? request.view.environments : [environment]
+  return environment === undefined ? request.permissions.environments : [environment]
 }
 
 function timeOf(ms: number): string
@@ -216,7 +216,7 @@ export function staleFlagsRoute(app: App, { catalog, usage, keyUses }: UsageDeps
     async handler(request) {
       const { namespace, days } = request.query
       const report = await staleReport(catalog, usage, {
-        namespaces: request.view.namespacesAsked(namespace),
+        namespaces: request.permissions.namespacesAsked(namespace),
         days,
         keyUses,
       })
@@ -226,9 +226,12 @@ export function staleFlagsRoute(app: App, { catalog, usage, keyUses }: UsageDeps
   })
 }
 
-function listSkippedNamespaces({ caller, view, url }: FastifyRequest, all: readonly string[]): readonly string[] {
+function listSkippedNamespaces(
+  { caller, permissions, url }: FastifyRequest,
+  all: readonly string[],
+): readonly string[] {
   // `request.query` also has the namespace that a grant implies.
   if (!caller || new URLSearchParams(url.split('?')[1]).has('namespace')) return []
-  const { namespaces } = permissionsWithRole(caller, 'read') ?? view
-  return all.filter((name) => includesAll(namespaces, [name]) && !includesAll(view.namespaces, [name]))
+  const { namespaces } = permissionsWithRole(caller, 'read') ?? permissions
+  return all.filter((name) => includesAll(namespaces, [name]) && !includesAll(permissions.namespaces, [name]))
 }

@@ -4,7 +4,7 @@ import { printable } from '../../base/text/printable.ts'
 import { CommandError } from '../../cli/command-error.ts'
 import { pathOf } from '../../cli/connection/api-client.ts'
 import { readAvailable } from '../../cli/connection/read-optional.ts'
-import { reasonOption, type Session, type Start, talking } from '../../cli/connection/session.ts'
+import { addConnectionOptions, reasonOption, type Session, type Start } from '../../cli/connection/session.ts'
 import { confirmed } from '../../cli/input/confirm.ts'
 import { formatTable } from '../../cli/output/table.ts'
 import type { FlagDefinition, SegmentDefinition } from '../../evaluation/model/model.ts'
@@ -34,7 +34,7 @@ export function addUserCommand(program: Command, start: Start): void {
     )
     .option('--yes', 'skip the confirmation')
     .addOption(reasonOption().default('Remove a user'))
-  talking(command, 'namespaces').action(
+  addConnectionOptions(command, 'namespaces').action(
     start(async (session, id: string, { remove, attribute, yes, reason }: UserOptions) => {
       const { api, namespace, print, terminal } = session
       const user = { id, attributes: attribute?.flatMap(parseList) }

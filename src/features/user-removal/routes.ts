@@ -2,7 +2,7 @@ import { z } from 'zod'
 import { forEachYielding } from '../../base/pauses/yield-every.ts'
 import type { Permissions } from '../../catalog/audit-log/permissions.ts'
 import { type Revision, withoutProvenance } from '../../catalog/model/resource-change.ts'
-import { wholeKeyOf } from '../../catalog/model/segment-parts.ts'
+import { findWholeKey } from '../../catalog/model/segment-parts.ts'
 import type { Flag, Segment } from '../../evaluation/model/model.ts'
 import { type Access, overviewing } from '../../http/access/access.ts'
 import { invalid } from '../../http/openapi/operation.ts'
@@ -32,7 +32,7 @@ const removalBody = z.strictObject({
 })
 
 /** Returns the open proposals that a caller sees. */
-export type ListProposals = (view: Permissions) => Promise<readonly OpenProposal[]>
+export type ListProposals = (permissions: Permissions) => Promise<readonly OpenProposal[]>
 
 const removing: Access = { ...overviewing, role: 'write' }
 
@@ -58,7 +58,7 @@ export function removalRoute(
     },
     schema: { querystring: removalQuery, body: removalBody },
     async handler(request, reply) {
-      const { query, body: user, view } = request
+      const { query, body: user, permissions } = request
       /** The places in each flag and segment, as last seen. */
       const found = new Map<Revision, readonly Place[]>()
 
@@ -69,13 +69,15 @@ export function removalRoute(
           key,
           revise(held) {
             const places: Place[] = []
-            const next = held && withoutUser(user, { kind, resource: view.flag(held as Flag | Segment) }, places)
-            const shownKey = kind === 'flag' ? key : wholeKeyOf(key, (name) => ruleset.segment(namespace, name))
+            const next = held && withoutUser(user, { kind, resource: permissions.flag(held as Flag | Segment) }, places)
+            const shownKey = kind === 'flag' ? key : findWholeKey(key, (name) => ruleset.segment(namespace, name))
             found.set(
               revision,
               places.map((place) => ({ ...place, key: shownKey })),
             )
-            return held && next && places.some(({ isRemovable }) => isRemovable) ? view.complete(held, next) : undefined
+            return held && next && places.some(({ isRemovable }) => isRemovable)
+              ? permissions.complete(held, next)
+              : undefined
           },
         }
         return revision
@@ -83,7 +85,7 @@ export function removalRoute(
 
       const written = await reply.runWrite(async (options) => {
         found.clear()
-        const all = (view.namespacesAsked(query.namespace) ?? ruleset.namespaces()).flatMap((namespace) => [
+        const all = (permissions.namespacesAsked(query.namespace) ?? ruleset.namespaces()).flatMap((namespace) => [
           ...ruleset.flags(namespace).map((flag) => ['flag', flag] as const),
           ...ruleset.segments(namespace).map((segment) => ['segment', segment] as const),
         ])
@@ -95,13 +97,13 @@ export function removalRoute(
         return catalog.applyBatch(revisions, { ...options, change: 'updated', intentOf: () => ({ named: 'user' }) })
       })
       const places = [...found.values()].flat()
-      await forEachYielding(await listProposals(view), ({ id, changes }) => {
+      await forEachYielding(await listProposals(permissions), ({ id, changes }) => {
         const seen = changes
           .filter(({ namespace }) => (query.namespace ?? namespace) === namespace)
           .map(({ before, after, ...name }) => ({
             ...name,
-            before: view.flag(before ?? {}),
-            after: view.flag(after ?? {}),
+            before: permissions.flag(before ?? {}),
+            after: permissions.flag(after ?? {}),
           }))
         places.push(...placesInProposal(user, { id, changes: seen }))
       })

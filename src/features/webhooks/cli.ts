@@ -1,7 +1,7 @@
 import { type Command, Option } from 'commander'
 import { CommandError } from '../../cli/command-error.ts'
 import { pathOf } from '../../cli/connection/api-client.ts'
-import { type Session, type Start, talking } from '../../cli/connection/session.ts'
+import { addConnectionOptions, type Session, type Start } from '../../cli/connection/session.ts'
 import { formatList } from '../../cli/output/table.ts'
 import type { DeliveriesResponse, ListedWebhook, MadeWebhook, SendResponse } from './schemas.ts'
 import { webhookFormats } from './webhook-format.ts'
@@ -16,9 +16,11 @@ interface AddOptions {
 export function addWebhookCommands(program: Command, start: Start): void {
   const webhooks = program.command('webhooks').description('send events to other systems (requires the admin role)')
   const byId = (name: string, description: string) =>
-    talking(webhooks.command(name).description(description).argument('<id>', 'ID from flags-mesh webhooks list'))
+    addConnectionOptions(
+      webhooks.command(name).description(description).argument('<id>', 'ID from flags-mesh webhooks list'),
+    )
 
-  talking(
+  addConnectionOptions(
     webhooks
       .command('list', { isDefault: true })
       .description('list the webhooks, without the secret parts of their URLs'),
@@ -44,7 +46,7 @@ export function addWebhookCommands(program: Command, start: Start): void {
     .addOption(
       new Option('--format <name>', 'message format (default: based on the host name)').choices(webhookFormats),
     )
-  talking(add).action(
+  addConnectionOptions(add).action(
     start(async ({ api, print, terminal }, url: string, { event, format }: AddOptions) => {
       const response = await api.request({
         method: 'POST',

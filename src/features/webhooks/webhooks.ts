@@ -121,7 +121,7 @@ export function createWebhooks({ catalog, secrets, allowPrivate }: WebhooksDeps)
     },
 
     disable: (id, author) =>
-      catalog.write({ ...author, kind: 'change', view: unrestricted }, async (options) => {
+      catalog.write({ ...author, kind: 'change', permissions: unrestricted }, async (options) => {
         const stored = webhooks.get(id)
         if (!stored || stored.hook.disabledAt !== undefined) return
         const { url, events, format, createdAt, createdBy } = stored.hook

@@ -21,7 +21,7 @@ export interface Access {
   /** The role that suffices with `?dryRun=true`. */
   readonly dryRunRole?: Role
   /**
-   * The most detailed level of data in the responses. Keys that may not see it are rejected; `request.view` filters the
+   * The most detailed level of data in the responses. Keys that may not see it are rejected; `request.permissions` filters the
    * responses for all others.
    */
   readonly shows: Level

@@ -93,8 +93,8 @@ export function createCallers(deps: CallersDeps): Callers {
   }
 
   function recall(secret: string, nowMs: number): Credential | undefined {
-    const held = known.get(secret)
-    return held && nowMs < held.expiresAtMs ? held : undefined
+    const existing = known.get(secret)
+    return existing && nowMs < existing.expiresAtMs ? existing : undefined
   }
 
   function recallPage(id: string, nowMs: number): Credential | undefined {
@@ -128,8 +128,8 @@ export function createCallers(deps: CallersDeps): Callers {
       const token = readStreamToken(text)
       const signingKey = token && signingKeyOf(token.keyId, nowMs)
       if (!signingKey || !holds(token, signingKey, nowMs)) throw endedToken()
-      const held = keys.find(token.keyId, nowMs)
-      return byToken(held ? credentials.ofKey(held.key) : credentials.ofAdmin(), token)
+      const existing = keys.find(token.keyId, nowMs)
+      return byToken(existing ? credentials.ofKey(existing.key) : credentials.ofAdmin(), token)
     },
 
     authenticatePage(id, nowMs) {
@@ -139,8 +139,8 @@ export function createCallers(deps: CallersDeps): Callers {
     },
 
     authenticate(secret, nowMs, from) {
-      const held = recall(secret, nowMs)
-      if (held) return held
+      const existing = recall(secret, nowMs)
+      if (existing) return existing
       if (guesses.has(secret)) throw unknownKey()
       // Before the limit. Otherwise wrong keys from clients behind the same proxy could lock out the admin.
       const credential = check(secret, nowMs)

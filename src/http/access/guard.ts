@@ -25,7 +25,7 @@ declare module 'fastify' {
     /** Wall clock at which the key, session or token of the caller expires. Infinity on an open node. */
     accessEndsMs: number
     /** The data that the caller may see. Filters all answers. */
-    readonly view: Permissions
+    readonly permissions: Permissions
     /** Checks the caller against the current keys and grants. Null on an open node, and for roles that cannot write. */
     checkAccessAgain: (() => void) | null
   }
@@ -46,9 +46,9 @@ export function guard(
   app.decorateRequest('caller', null)
   app.decorateRequest('accessEndsMs', Number.POSITIVE_INFINITY)
   app.decorateRequest('checkAccessAgain', null)
-  app.decorateRequest('view', {
+  app.decorateRequest('permissions', {
     getter() {
-      return viewOf(this.caller)
+      return getPermissions(this.caller)
     },
   })
   app.addHook('onRoute', (route) => {
@@ -107,14 +107,14 @@ function ignoringKeys(access: Access, keys: KnownKeys): onRequestHookHandler {
 const views = new WeakMap<KeyHolder, Permissions>()
 
 /** Returns the view of a key, which all of its requests share. An open node shows everything. */
-export function viewOf(holder: KeyHolder | null): Permissions {
+export function getPermissions(holder: KeyHolder | null): Permissions {
   if (holder === null) return unrestricted
-  let view = views.get(holder)
-  if (!view) {
-    view = new Permissions(holder)
-    views.set(holder, view)
+  let permissions = views.get(holder)
+  if (!permissions) {
+    permissions = new Permissions(holder)
+    views.set(holder, permissions)
   }
-  return view
+  return permissions
 }
 
 type Admit = (request: FastifyRequest, reply: FastifyReply) => void

@@ -94,8 +94,8 @@ export class RateWindows {
   }
 
   of(name: string): RateWindow {
-    const held = this.#windows.get(name)
-    if (held) return held
+    const existing = this.#windows.get(name)
+    if (existing) return existing
     const window = new RateWindow()
     this.#windows.set(name, window)
     return window

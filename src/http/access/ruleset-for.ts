@@ -25,8 +25,8 @@ function withoutServerFlags(ruleset: Ruleset): Ruleset {
   const lists = new WeakMap<readonly unknown[], readonly unknown[]>()
   const isVisible = (flag: Flag | undefined) => flag !== undefined && isForPages(flag)
   function visibleIn<T extends Flag | CompiledFlag>(flags: readonly T[]): readonly T[] {
-    const held = lists.get(flags) as readonly T[] | undefined
-    if (held) return held
+    const existing = lists.get(flags) as readonly T[] | undefined
+    if (existing) return existing
     const visible = flags.filter(({ namespace, key }) => isVisible(ruleset.flag(namespace, key)))
     const kept = visible.length === flags.length ? flags : visible
     lists.set(flags, kept)

@@ -13,7 +13,7 @@ import type { PollResult } from '../stream/note-clients.ts'
 import { pollOf } from '../stream/note-clients.ts'
 import type { Selection } from '../views/selection.ts'
 import type { Audience } from './audience.ts'
-import { audienceOf } from './audience.ts'
+import { getAudience } from './audience.ts'
 import type { BulkEvaluation, BulkJob } from './bulk-evaluation.ts'
 import type { ClientDeps, ClientRequest, ClientResponse, Later } from './client-route.ts'
 
@@ -85,15 +85,15 @@ export function openBulk(
   const nowMs = nodeTime.wallMs()
   const userAgent = clientLabel({ headers, caller })
   const trust = trustIn(caller, address)
-  const traits = { scope, root: catalog.root(), caller, stale, token, prefix: prefixIn(headers) }
-  const audience = audienceOf(traits, catalog.ruleset)
+  const traits = { scope, root: catalog.root(), caller, stale, token, prefix: readForwardedPrefix(headers) }
+  const audience = getAudience(traits, catalog.ruleset)
   const slice = audience.timeSlice(nowMs)
   const etag = etagOf(audience.digest + fingerprint(selection || slice ? [context, selection, slice] : context))
   return { bulk: { audience, context, nowMs, userAgent, trust, isBulk: selection === undefined }, etag }
 }
 
 /** Returns the path prefix that a proxy reports. The response is never cached, so forging it only hurts the sender. */
-function prefixIn(headers: IncomingHttpHeaders): string {
+function readForwardedPrefix(headers: IncomingHttpHeaders): string {
   const prefix = headers['x-forwarded-prefix']
   return typeof prefix === 'string' && /^(?:\/[\w.~-]{1,64}){1,8}\/?$/.test(prefix) ? prefix.replace(/\/$/, '') : ''
 }

@@ -31,7 +31,7 @@ const audiencesMax = 16
 /** By caller, or by ruleset at a node without keys. The newest comes first. */
 const known = new WeakMap<object, readonly Audience[]>()
 
-export function audienceOf(traits: AudienceTraits, ruleset: Ruleset): Audience {
+export function getAudience(traits: AudienceTraits, ruleset: Ruleset): Audience {
   const owner = traits.caller ?? ruleset
   const audiences = known.get(owner) ?? []
   for (const audience of audiences) if (isSame(audience, traits)) return audience

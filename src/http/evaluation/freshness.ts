@@ -30,7 +30,7 @@ export interface Freshness {
    * Resolves to true once this node has every version, or to false on timeout. `versions` is keyed by flag or segment.
    * Anything that the key cannot see is treated as never arriving.
    */
-  awaitVersions(namespace: string, versions: ReadonlyMap<string, string>, view: Permissions): Promise<boolean>
+  awaitVersions(namespace: string, versions: ReadonlyMap<string, string>, permissions: Permissions): Promise<boolean>
 }
 
 export function createFreshness({ catalog, recent, requestSync }: FreshnessDeps): Freshness {
@@ -52,10 +52,13 @@ export function createFreshness({ catalog, recent, requestSync }: FreshnessDeps)
 
   return {
     awaitRoot: (root) => until(() => recent.knows(root)),
-    awaitVersions: (namespace, versions, view) =>
+    awaitVersions: (namespace, versions, permissions) =>
       until(() => {
         for (const [key, version] of versions)
-          if (!isVisible(view, catalog.flags.get(namespace, key)) || !hasVersion(catalog, namespace, key, version))
+          if (
+            !isVisible(permissions, catalog.flags.get(namespace, key)) ||
+            !hasVersion(catalog, namespace, key, version)
+          )
             return false
         return true
       }),
@@ -63,8 +66,8 @@ export function createFreshness({ catalog, recent, requestSync }: FreshnessDeps)
 }
 
 /** To a browser key, server-only flags must look as if they did not exist. */
-function isVisible(view: Permissions, flag: Flag | undefined): boolean {
-  return view.userIds || (flag !== undefined && isForPages(flag))
+function isVisible(permissions: Permissions, flag: Flag | undefined): boolean {
+  return permissions.userIds || (flag !== undefined && isForPages(flag))
 }
 
 /**
@@ -100,12 +103,12 @@ export function markStaleResponses(app: App, isStale: () => boolean): void {
 /** Waits for the versions in `Flags-Min-Version`. Throws MALFORMED. */
 async function freshen(freshness: Freshness, request: FastifyRequest, reply: FastifyReply): Promise<void> {
   const versions = minVersions(String(request.headers['flags-min-version']))
-  const { view, headers } = request
+  const { permissions, headers } = request
   const readsHeaders = request.routeOptions.config.access?.namespace === 'header'
   const { namespace } = scopeOf(request.query as Query, { headers: readsHeaders ? headers : undefined })
   // The guard does not check the namespace of routes that use none. The response would reveal which flags exist there.
-  if (view.namespaces && !view.namespaces.includes(namespace)) return
-  const fresh = await freshness.awaitVersions(namespace, versions, view)
+  if (permissions.namespaces && !permissions.namespaces.includes(namespace)) return
+  const fresh = await freshness.awaitVersions(namespace, versions, permissions)
   if (!fresh) reply.header('flags-stale', 'true')
 }
 

@@ -54,7 +54,7 @@ function isUsual(body: unknown): body is NativeRequest {
   return targetingKey === undefined || typeof targetingKey === 'string'
 }
 
-export function flagKeyOf({ flagKey, flag_key = '' }: NativeRequest): string {
+export function readFlagKey({ flagKey, flag_key = '' }: NativeRequest): string {
   return flagKey ?? flag_key
 }
 
@@ -88,16 +88,16 @@ export function nativeResponse(
   context: EvaluationContext,
   options: NativeOptions,
 ): NativeResponse {
-  if (flag) return asRequested(responseOf(flag, context, options), request)
+  if (flag) return asRequested(evaluateToResponse(flag, context, options), request)
   const response = defaultResponse(request)
-  if (!response) throw new FlagsError('FLAG_NOT_FOUND', missingFlagText(flagKeyOf(request)))
+  if (!response) throw new FlagsError('FLAG_NOT_FOUND', missingFlagText(readFlagKey(request)))
   return response
 }
 
 /** Returns the response for a missing flag, or undefined if the request has no default. */
 export function defaultResponse(request: NativeRequest): NativeResponse | undefined {
   if (request.default === undefined) return undefined
-  return { key: flagKeyOf(request), value: request.default as Json, reason: 'DEFAULT', errorCode: 'FLAG_NOT_FOUND' }
+  return { key: readFlagKey(request), value: request.default as Json, reason: 'DEFAULT', errorCode: 'FLAG_NOT_FOUND' }
 }
 
 export function missingFlagText(key: string): string {
@@ -108,17 +108,17 @@ export function missingFlagText(key: string): string {
 type OpenResponse = Omit<NativeResponse, 'value'> & { readonly value: Json | undefined }
 
 /** Evaluates a flag. Adds the steps if `explain` is set. */
-export function responseOf(
+export function evaluateToResponse(
   flag: CompiledFlag,
   context: EvaluationContext,
   { nowMs, explain }: NativeOptions,
 ): OpenResponse {
-  if (!explain) return resultOf(flag, flag.evaluate(context, nowMs))
+  if (!explain) return buildResult(flag, flag.evaluate(context, nowMs))
   const { evaluation, steps } = explanationOf(flag, context, nowMs)
-  return { ...resultOf(flag, evaluation), steps }
+  return { ...buildResult(flag, evaluation), steps }
 }
 
-function resultOf(
+function buildResult(
   { key, version }: CompiledFlag,
   { value, variation, reason, ruleId, errorCode, errorDetails, subjectMissing }: Evaluation,
 ): OpenResponse {
@@ -126,11 +126,11 @@ function resultOf(
 }
 
 /** Returns the JSON response to a request without a cast or a default. */
-export const nativeText = preparedTexts((flag, evaluation) => JSON.stringify(resultOf(flag, evaluation)))
+export const nativeText = preparedTexts((flag, evaluation) => JSON.stringify(buildResult(flag, evaluation)))
 
 /** Returns the response to a request with a cast or a default. */
 export function nativeResult(flag: CompiledFlag, evaluation: Evaluation, request: NativeRequest): NativeResponse {
-  return asRequested(resultOf(flag, evaluation), request)
+  return asRequested(buildResult(flag, evaluation), request)
 }
 
 function asRequested(response: OpenResponse, request: NativeRequest): NativeResponse {
@@ -154,16 +154,16 @@ export function withDefault(response: OpenResponse, fallback: Json | undefined):
  * `id` is the subject, and `attributes` can contain attributes. `context` and `user_id` take precedence. Throws
  * MALFORMED or LIMIT_EXCEEDED.
  */
-export function contextOf({ context, user_context, user_id }: NativeRequest): EvaluationContext {
+export function readContext({ context, user_context, user_id }: NativeRequest): EvaluationContext {
   if (context && user_context === undefined && user_id === undefined) return checkContext(context)
   const given = checkContext({ ...user_context, ...context })
   const attributes = isObject(user_context?.attributes) ? user_context.attributes : {}
-  const subject = user_id ?? context?.targetingKey ?? subjectOf({ ...attributes, ...user_context })
+  const subject = user_id ?? context?.targetingKey ?? readSubject({ ...attributes, ...user_context })
   return { ...attributes, ...given, ...(subject !== undefined && { targetingKey: subject }) }
 }
 
 /** Throws MALFORMED for an invalid subject. Ignoring it would change the result without notice. */
-function subjectOf(context: Record<string, unknown>): string | undefined {
+function readSubject(context: Record<string, unknown>): string | undefined {
   const name = ['targetingKey', 'user_id', 'userId', 'id'].find(
     (one) => context[one] !== undefined && context[one] !== null,
   )

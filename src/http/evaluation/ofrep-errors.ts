@@ -25,7 +25,7 @@ function ofrepErrors(logError: ErrorLog): ErrorHandler {
     logError(error, known, request)
     reply
       .code(errorCode === 'GENERAL' ? 500 : 400)
-      .send({ key: keyOf(request), errorCode, errorDetails: known.message })
+      .send({ key: readFlagKey(request), errorCode, errorDetails: known.message })
   }
 }
 
@@ -43,7 +43,7 @@ export function errorsBeforeRouting(logError: ErrorLog): ErrorHandler {
 }
 
 /** Returns the flag key of a request: unchanged if it cannot be decoded, '' if the request concerns all flags. */
-function keyOf(request: FastifyRequest): string {
+function readFlagKey(request: FastifyRequest): string {
   const { key, '*': rest } = (request.params ?? {}) as { readonly key?: string; readonly '*'?: string }
   return key ?? rest ?? keyInPath(request) ?? ''
 }

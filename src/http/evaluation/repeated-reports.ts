@@ -10,8 +10,8 @@ export class RecentBatches<Result> {
 
   /** Processes a new batch. Returns the earlier result for a repeated name. */
   once(name: string, take: () => Promise<Result>): Promise<Result> {
-    const held = this.#results.get(name)
-    if (held) return held
+    const existing = this.#results.get(name)
+    if (existing) return existing
     const result = take()
     this.#results.set(name, result)
     return result

@@ -48,7 +48,7 @@ export function timeSlices(ruleset: Ruleset, namespace: string, environment: str
     const scheduled = flags
       .filter((flag) => flag.changesOnSchedule)
       .flatMap(({ key }) => ruleset.flag(namespace, key) ?? [])
-    const courses = scheduled.flatMap((flag) => coursesOf(flag, environment))
+    const courses = scheduled.flatMap((flag) => listCourses(flag, environment))
     motion = { courses, changesAnytime: flags.some((flag) => flag.changesAnytime) }
     motions.set(version, motion)
   }
@@ -56,34 +56,34 @@ export function timeSlices(ruleset: Ruleset, namespace: string, environment: str
   if (courses.length === 0 && !changesAnytime) return () => ''
   return (nowMs) => {
     const positions = courses.map((course) => position(course, nowMs))
-    return (changesAnytime ? [...positions, sliceOf(nowMs)] : positions).join()
+    return (changesAnytime ? [...positions, sliceIndex(nowMs)] : positions).join()
   }
 }
 
 function position({ stepsMs, linear }: Course, nowMs: number): string {
   const passed = stepsMs.filter((atMs) => atMs <= nowMs).length
   const moving = linear && passed > 0 && passed < stepsMs.length
-  return moving ? `${passed}+${sliceOf(nowMs)}` : String(passed)
+  return moving ? `${passed}+${sliceIndex(nowMs)}` : String(passed)
 }
 
-function sliceOf(nowMs: number): number {
+function sliceIndex(nowMs: number): number {
   return Math.floor(nowMs / sliceMs)
 }
 
-function coursesOf(flag: Flag, environment: string): Course[] {
+function listCourses(flag: Flag, environment: string): Course[] {
   const { rules = [], fallthrough } = inEnvironment(flag, environment)
   const { switchSchedule } = settingsIn(flag, environment)
-  const rollouts = [...rules.map((rule) => rule.serve), fallthrough].flatMap(rolloutOf)
-  return [...rollouts.map(courseOf), courseOf({ schedule: switchSchedule })].filter(
+  const rollouts = [...rules.map((rule) => rule.serve), fallthrough].flatMap(listRollouts)
+  return [...rollouts.map(toCourse), toCourse({ schedule: switchSchedule })].filter(
     (course) => course.stepsMs.length > 0,
   )
 }
 
-function rolloutOf(serve: Serve | undefined): Rollout[] {
+function listRollouts(serve: Serve | undefined): Rollout[] {
   return serve && 'rollout' in serve ? [serve.rollout] : []
 }
 
-function courseOf({ schedule = [], curve }: Timed): Course {
+function toCourse({ schedule = [], curve }: Timed): Course {
   const stepsMs = schedule.map((step) => parseInstant(step.at)).filter((ms) => ms !== undefined)
   return { stepsMs, linear: curve === 'linear' }
 }

@@ -1,5 +1,5 @@
 import type { FastifyReply } from 'fastify'
-import { connectionsTurnMs } from '../../base/limits.ts'
+import { connectionsSliceMs } from '../../base/limits.ts'
 import type { ClientKind } from '../../receipts/client.ts'
 import type { StreamClient } from '../../receipts/stream-client.ts'
 import type { RouteServices } from '../services.ts'
@@ -39,7 +39,7 @@ const plainBytesMax = 256 * 1024
 const recheckMs = 1_000
 const noFrame = Buffer.alloc(0)
 /** Thousands of streams can wait for the same frame. */
-const laterSteps = new StepQueue(connectionsTurnMs)
+const laterSteps = new StepQueue(connectionsSliceMs)
 
 const readyEvent = stateEvent('ready')
 

@@ -86,7 +86,7 @@ function sendJson(reply: FastifyReply, encoding: Packed['encoding'], body: Buffe
 /** `keptBytesMax` limits the total size of the cache. */
 export function createResponseCache(budget: SharedQuota, keptBytesMax = documentsKeptBytesMax): ResponseCache {
   const kept = new KeptDocuments(keptBytesMax)
-  const turns = new Semaphore(documentsAtOnceMax)
+  const slots = new Semaphore(documentsAtOnceMax)
   let madeBytes = 0
 
   /** Only the first request counts against the budget and the semaphore. The others wait for its result. */
@@ -96,7 +96,7 @@ export function createResponseCache(budget: SharedQuota, keptBytesMax = document
       const isFurther = budget.shareOf(holder).held > documentsOfCallerMin
       const startBytes = madeBytes
       try {
-        return await turns.take(async () => {
+        return await slots.take(async () => {
           if (isFurther && madeBytes - startBytes > documentsAheadBytesMax) throw tooManyDocuments()
           const bytes = await make()
           madeBytes += bytes.length

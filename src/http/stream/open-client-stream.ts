@@ -24,7 +24,7 @@ export function openClientStream(
 
   function start(): void {
     reply.header('flags-version', catalog.root())
-    if (request.view.sees('rules')) reply.headers(nodes())
+    if (request.permissions.sees('rules')) reply.headers(nodes())
     if (isQuick) reply.header('flags-heartbeat', quickHeartbeatMs)
     if (options.isGzip) reply.header('content-encoding', 'gzip')
     startEventStream(reply)

@@ -1,5 +1,5 @@
 import { documentsMax, strangersBytesMax, streamsMax } from '../../base/limits.ts'
-import { limitsFor, memoryBytes, normalBytes, roomForBodies } from './memory.ts'
+import { computeLimits, memoryBytes, normalBytes, roomForBodies } from './memory.ts'
 import { SharedQuota } from './shared-quota.ts'
 
 /** Limits of resources that all clients share, which protect the memory of the node. */
@@ -22,7 +22,7 @@ export interface Budgets {
 
 export function createBudgets(): Budgets {
   const memory = memoryBytes()
-  const limits = limitsFor(memory)
+  const limits = computeLimits(memory)
   return {
     bodies: new SharedQuota(limits.bodies, memory < normalBytes ? roomForBodies : undefined),
     frames: new SharedQuota(limits.frames),

@@ -28,9 +28,9 @@ export class ClientAddresses {
   constructor(trusted: readonly Network[], isBehindWorkers: boolean) {
     this.#isBehindWorkers = isBehindWorkers
     const networks = trusted.length === 0 ? undefined : new BlockList()
-    for (const { address, prefixBits } of trusted) networks?.addSubnet(address, prefixBits, familyOf(address))
+    for (const { address, prefixBits } of trusted) networks?.addSubnet(address, prefixBits, addressFamily(address))
     this.#isListed = networks
-      ? memoize(cachedMax, (address) => networks.check(address, familyOf(address)))
+      ? memoize(cachedMax, (address) => networks.check(address, addressFamily(address)))
       : () => false
   }
 
@@ -43,11 +43,11 @@ export class ClientAddresses {
   of(peer: string | undefined, headers: IncomingHttpHeaders): string {
     if (peer !== undefined) {
       const address = withoutMapping(peer)
-      return headers['x-forwarded-for'] === undefined ? address : this.#behind(address, hopsIn(headers))
+      return headers['x-forwarded-for'] === undefined ? address : this.#behind(address, readHops(headers))
     }
     if (!this.#isBehindWorkers) return ''
     // A worker connects through a socket without an address, and appends the address of its connection.
-    const hops = hopsIn(headers)
+    const hops = readHops(headers)
     return this.#behind(withoutMapping(hops.pop() ?? ''), hops)
   }
 
@@ -68,7 +68,7 @@ export class ClientAddresses {
         if (i === hops.length - 1) this.#noteUnlisted(peer)
         break
       }
-      const sender = addressIn(hops[i] as string)
+      const sender = parseHop(hops[i] as string)
       if (sender === undefined) break
       client = sender
     }
@@ -82,7 +82,7 @@ export class ClientAddresses {
 }
 
 /** Returns the last entries of the header. Node.js joins repeated headers with commas. */
-function hopsIn(headers: IncomingHttpHeaders): string[] {
+function readHops(headers: IncomingHttpHeaders): string[] {
   const header = headers['x-forwarded-for']
   if (typeof header !== 'string') return []
   return header
@@ -92,7 +92,7 @@ function hopsIn(headers: IncomingHttpHeaders): string[] {
 }
 
 /** Returns undefined for an entry such as `unknown`. Some load balancers add the port: `[2001:db8::1]:4711`. */
-function addressIn(hop: string): string | undefined {
+function parseHop(hop: string): string | undefined {
   if (isIPv4(hop)) return hop
   const [, inBrackets, beforePort] = /^\[([^\]]+)\](?::\d+)?$|^([\d.]+):\d+$/.exec(hop) ?? []
   const address = inBrackets ?? beforePort ?? hop
@@ -107,7 +107,7 @@ function withoutMapping(address: string): string {
   return address.startsWith('::ffff:') && address.includes('.') ? address.slice('::ffff:'.length) : address
 }
 
-function familyOf(address: string): 'ipv4' | 'ipv6' {
+function addressFamily(address: string): 'ipv4' | 'ipv6' {
   return address.includes(':') ? 'ipv6' : 'ipv4'
 }
 

@@ -59,7 +59,7 @@ export class HeldResponses {
 }
 
 /** Returns the encoding of the body. ASCII is equal in both, and latin1 is faster. */
-export function encodingOf({ headers, body }: RawResponse): 'latin1' | 'utf8' {
+export function chooseEncoding({ headers, body }: RawResponse): 'latin1' | 'utf8' {
   return Number(headers['content-length'] ?? 0) === body.length ? 'latin1' : 'utf8'
 }
 
@@ -69,7 +69,7 @@ function write(socket: Socket, response: RawResponse, keepAliveMs: number): void
   for (const name in headers) text += `${name}: ${headers[name]}\r\n`
   const connection = isLast ? 'close' : `keep-alive\r\nKeep-Alive: timeout=${Math.floor(keepAliveMs / 1_000)}`
   text += `Date: ${dateNow()}\r\nConnection: ${connection}\r\n\r\n`
-  const encoding = encodingOf(response)
+  const encoding = chooseEncoding(response)
   const onSent = onRead && limitStalling(socket, onRead)
   if (typeof body === 'string') socket.write(text + body, encoding, onSent)
   else {

@@ -53,7 +53,7 @@ export function memoryBytes(): number {
 }
 
 /** Returns the limits for a process with this memory. */
-export function limitsFor(bytes: number): MemoryLimits {
+export function computeLimits(bytes: number): MemoryLimits {
   return {
     bodies: Math.min(bodiesBytesMax, Math.floor((bodiesBytesMax * bytes) / normalBytes)),
     answers: Math.min(responsesBytesMax, Math.floor(bytes / 8)),
@@ -79,7 +79,7 @@ function freeBytes(heapShare: number): number {
 }
 
 /** Returns the memory that a node without workers needs for a ruleset. */
-export function memoryFor(rulesetBytes: number): number {
+export function estimateMemory(rulesetBytes: number): number {
   return nodeBytes + copiesWithClients * rulesetBytes
 }
 
@@ -89,12 +89,12 @@ export function memoryToRestore(backup: { readonly rulesetBytes: number; readonl
 }
 
 /** Returns the size of a ruleset that fits into this memory with any clients. With fewer clients, more fits. */
-export function rulesetBytesIn(bytes: number): number {
+export function fittingRulesetBytes(bytes: number): number {
   return Math.max(acceptedBytesMin, Math.floor((bytes - nodeBytes) / copiesWithClients))
 }
 
 /** Returns how many evaluation workers fit into this memory: at least 1, and at most `wanted`. */
-export function workersFor(bytes: number, wanted: number, rulesetBytes: number): number {
+export function fitWorkers(bytes: number, wanted: number, rulesetBytes: number): number {
   const ruleset = Math.max(rulesetBytes, rulesetBytesMin)
   const free = bytes - nodeBytes - copiesInNode * ruleset
   return Math.max(1, Math.min(wanted, Math.floor(free / (workerBytes + copiesInWorker * ruleset))))

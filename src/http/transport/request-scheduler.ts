@@ -1,10 +1,10 @@
 import type { IncomingMessage, RequestListener, ServerResponse } from 'node:http'
 import type { Socket } from 'node:net'
-import { pipelinedMax, queuedBytesMax, requestsTurnMs } from '../../base/limits.ts'
+import { pipelinedMax, queuedBytesMax, requestsSliceMs } from '../../base/limits.ts'
 
 /** The requests of a connection in the current iteration of the event loop. */
 interface Pipelined extends Socket {
-  flagsTurn?: number
+  flagsIteration?: number
   flagsRequests?: number
   /**
    * The Node.js parser of the connection. The return value of `onIncoming` controls how it continues. None of this is
@@ -14,7 +14,7 @@ interface Pipelined extends Socket {
 }
 
 /** Milliseconds to process requests in an iteration that accepted a connection. At least one request is processed. */
-const acceptingTurnMs = 0.1
+const acceptingSliceMs = 0.1
 /** Maximum immediates for waiting requests. */
 const immediatesMax = 32
 /** Bytes of a body that Node.js can buffer before it stops reading the connection. */
@@ -40,7 +40,7 @@ export interface RequestScheduler {
  * Processes the input of a connection, then the first request that `node:http` finds in it. By then, the parser has
  * usually delivered the body, which is faster to read than a stream.
  */
-class InputTurn {
+class InputPhase {
   #socket: Socket | undefined
   #handle: (() => void) | undefined
 
@@ -71,12 +71,12 @@ class InputTurn {
  * Keeps iterations of the event loop short, because everything else waits for them: gossip, timers and new connections,
  * of which libuv accepts one per iteration.
  *
- * Processes requests for `requestsTurnMs` per iteration, and for much less while connections arrive. Further requests
+ * Processes requests for `requestsSliceMs` per iteration, and for much less while connections arrive. Further requests
  * wait for the next iteration, in order. Closes a connection that sends more than `pipelinedMax` requests in one
  * iteration: Node.js reads 64 KB and more at a time, which can contain thousands of small requests.
  */
-export function takeTurns(handler: RequestListener, onCut: () => void): RequestScheduler {
-  let turn = 0
+export function createRequestScheduler(handler: RequestListener, onCut: () => void): RequestScheduler {
+  let iteration = 0
   let isEndSet = false
   let startedMs = 0
   /**
@@ -86,15 +86,15 @@ export function takeTurns(handler: RequestListener, onCut: () => void): RequestS
   let hadAccepted = false
   const waiting = new Queue<Queued>()
   const burst = new Queue<Queued>()
-  let isTurnOfBurst = false
+  let isBurstNext = false
   let queuedBytes = 0
-  const input = new InputTurn()
+  const input = new InputPhase()
   /** Waiting requests that this iteration has processed, and immediates scheduled for the others. */
   let taken = 0
   let set = 0
 
   function endTurn(): void {
-    turn++
+    iteration++
     isEndSet = false
     taken = 0
     startedMs = performance.now()
@@ -107,7 +107,7 @@ export function takeTurns(handler: RequestListener, onCut: () => void): RequestS
     setImmediate(endTurn)
   }
 
-  const isOver = () => performance.now() - startedMs > (hasAccepted || hadAccepted ? acceptingTurnMs : requestsTurnMs)
+  const isOver = () => performance.now() - startedMs > (hasAccepted || hadAccepted ? acceptingSliceMs : requestsSliceMs)
 
   /**
    * Schedules twice as many immediates as this iteration has processed. With one per request, most would run after the
@@ -126,7 +126,7 @@ export function takeTurns(handler: RequestListener, onCut: () => void): RequestS
     set--
     // Long work can have run since the end of the last iteration, and must not use up the time of requests.
     if (taken === 0) startedMs = performance.now()
-    const next = isOver() ? undefined : shiftInTurns()
+    const next = isOver() ? undefined : shiftAlternately()
     if (next) taken++
     else if (!isEndSet) setEnd()
     setNext()
@@ -143,19 +143,19 @@ export function takeTurns(handler: RequestListener, onCut: () => void): RequestS
    * to its API key. Dropping requests instead would let clients without a key crowd out valid ones.
    */
   function processExcess(): void {
-    while (queuedBytes > queuedBytesMax) processQueued(shiftInTurns() as Queued)
+    while (queuedBytes > queuedBytesMax) processQueued(shiftAlternately() as Queued)
   }
 
-  function shiftInTurns(): Queued | undefined {
-    isTurnOfBurst = !isTurnOfBurst
-    return isTurnOfBurst ? (burst.shift() ?? waiting.shift()) : (waiting.shift() ?? burst.shift())
+  function shiftAlternately(): Queued | undefined {
+    isBurstNext = !isBurstNext
+    return isBurstNext ? (burst.shift() ?? waiting.shift()) : (waiting.shift() ?? burst.shift())
   }
 
   function onRequest(request: IncomingMessage, response: ServerResponse): void {
     const socket: Pipelined = request.socket
     if (socket.destroyed) return
-    socket.flagsRequests = socket.flagsTurn === turn ? (socket.flagsRequests ?? 0) + 1 : 1
-    socket.flagsTurn = turn
+    socket.flagsRequests = socket.flagsIteration === iteration ? (socket.flagsRequests ?? 0) + 1 : 1
+    socket.flagsIteration = iteration
     if (socket.flagsRequests > pipelinedMax) {
       onCut()
       // Otherwise Node.js creates objects for thousands of requests that it has read, and keeps them until the
@@ -170,7 +170,7 @@ export function takeTurns(handler: RequestListener, onCut: () => void): RequestS
       setEnd()
       startedMs = performance.now()
     }
-    // The request need not wait again after its input had its turn.
+    // The request need not wait again after its input had its iteration.
     if (input.takeRequest(socket, work)) return
     const queue = comesInBursts ? burst : waiting
     if (waiting.length + burst.length === 0 && !input.hasRequest && !isOver()) input.process(socket, work)

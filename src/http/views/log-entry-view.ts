@@ -10,19 +10,19 @@ export function summaryOf(entry: LogEntry): object {
 }
 
 /** Returns a change with the definitions before and after it, limited to what the view shows. */
-export function wholeOf(view: Permissions, log: Catalog['log'], entry: LogEntry): object {
+export function wholeOf(permissions: Permissions, log: Catalog['log'], entry: LogEntry): object {
   const { namespace, kind, key, registers } = entry
   const { before, after, usersLeftOut } = log.definitionsOf(entry)
   const shown = (definition: unknown) => {
     if (typeof definition !== 'object' || definition === null) return null
-    return kind === 'hook' ? view.hook(definition) : view.flag(definition)
+    return kind === 'hook' ? permissions.hook(definition) : permissions.flag(definition)
   }
   return {
-    ...summaryOf(view.entry(entry)),
+    ...summaryOf(permissions.entry(entry)),
     ...(namespace !== '' && { namespace }),
     kind,
     key,
-    registers: registers.filter((register) => view.within(namespace).seesRegister(register)),
+    registers: registers.filter((register) => permissions.within(namespace).seesRegister(register)),
     beforeVersion: entry.before,
     before: shown(before),
     after: shown(after),

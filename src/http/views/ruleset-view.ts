@@ -47,14 +47,14 @@ export const rulesetFormat = 1
 
 /** Returns what the sender of a request receives. */
 export function viewedBy(
-  { view, caller, headers }: Pick<FastifyRequest, 'caller' | 'headers' | 'view'>,
+  { permissions, caller, headers }: Pick<FastifyRequest, 'caller' | 'headers' | 'permissions'>,
   query: Scope & Selection & { readonly private: boolean },
 ): ViewedScope {
   return {
     namespace: query.namespace,
     environment: query.environment,
-    private: query.private || !view.userIds,
-    authors: view.authors,
+    private: query.private || !permissions.userIds,
+    authors: permissions.authors,
     forPage: caller?.browser === true,
     schema: schemaIn(headers),
     portable: headers.accept?.includes(';portable=true') || undefined,

@@ -4,7 +4,11 @@ import { inEnvironment } from '../../evaluation/model/environment-view.ts'
 import type { Flag } from '../../evaluation/model/model.ts'
 
 /** Returns a flag, whole or in one environment, without anything that the caller may not see. */
-export function shownFlag(view: Permissions, flag: Flag, environment: string | undefined): Flag | InEnvironment<Flag> {
-  const visible = view.flag(flag)
+export function shownFlag(
+  permissions: Permissions,
+  flag: Flag,
+  environment: string | undefined,
+): Flag | InEnvironment<Flag> {
+  const visible = permissions.flag(flag)
   return environment === undefined ? visible : inEnvironment(visible, environment)
 }

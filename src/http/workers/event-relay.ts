@@ -1,5 +1,5 @@
 import type { IncomingMessage, ServerResponse } from 'node:http'
-import { connectionsTurnMs } from '../../base/limits.ts'
+import { connectionsSliceMs } from '../../base/limits.ts'
 import { isShared } from '../stream/backlog.ts'
 import { isEncrypted, writeFrame, writeInSlices } from '../stream/write-frame.ts'
 import { onClose } from '../transport/on-close.ts'
@@ -24,7 +24,7 @@ export class EventRelay {
   readonly #onReady: (id: number) => void
   readonly #readers = new Map<number, Reader>()
   readonly #frames = new Map<number, Buffer>()
-  readonly #work = new StepQueue(connectionsTurnMs)
+  readonly #work = new StepQueue(connectionsSliceMs)
 
   /** `onReady` receives the id of a stream that is new, or whose client has read what the main thread waits for. */
   constructor(onReady: (id: number) => void) {

@@ -2,7 +2,7 @@ import type { FastifyRequest, onSendHookHandler } from 'fastify'
 import { yieldEvery } from '../../base/pauses/yield-every.ts'
 import type { Permissions } from '../../catalog/audit-log/permissions.ts'
 import type { ResourceChange } from '../../catalog/model/resource-change.ts'
-import { affects, segmentsUsedIn } from '../../catalog/writes/protected-effects.ts'
+import { affects, findUsedSegments } from '../../catalog/writes/protected-effects.ts'
 import { defaultEnvironment } from '../../evaluation/model/effective-settings.ts'
 import type { Ruleset } from '../../evaluation/ruleset/ruleset.ts'
 import { warnAfterWrites } from '../add-warning.ts'
@@ -29,7 +29,7 @@ export function reportChangedEnvironments(app: App, ruleset: Ruleset): void {
   const report: onSendHookHandler = (request, reply, payload, done) => {
     const changes = changesOf.get(request)
     if (!changes || reply.statusCode >= 300) return done(null, payload)
-    yieldEvery(changedEnvironments(ruleset, changes, request.view)).then((names) => {
+    yieldEvery(changedEnvironments(ruleset, changes, request.permissions)).then((names) => {
       const list = [...names].sort().map(encodeURIComponent).join(',')
       const shown = list.length > charactersMax ? list.slice(0, list.lastIndexOf(',', charactersMax)) : list
       if (shown !== '') reply.header('flags-environments', shown)
@@ -51,15 +51,15 @@ function changedFlags(changes: readonly ResourceChange[]): string {
 function* changedEnvironments(
   ruleset: Ruleset,
   changes: readonly ResourceChange[],
-  view: Permissions,
+  permissions: Permissions,
 ): Generator<undefined, ReadonlySet<string>> {
   const changed = new Set<string>()
   for (const [namespace, own] of Map.groupBy(changes, (change) => change.namespace)) {
     for (const name of [defaultEnvironment, ...ruleset.others(namespace).environments.keys()]) {
-      if (!view.seesEnvironment(name)) continue
+      if (!permissions.seesEnvironment(name)) continue
       let used: ReadonlySet<string> | undefined
       const isUsed = (segment: string) => {
-        used ??= segmentsUsedIn(ruleset, namespace, name)
+        used ??= findUsedSegments(ruleset, namespace, name)
         return used.has(segment)
       }
       for (const change of own) {

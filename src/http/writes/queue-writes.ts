@@ -79,7 +79,7 @@ export function queueWrites(app: App, deps: Pick<AppDeps, 'catalog' | 'node' | '
         checkAdmission(request, deps)
         request.checkAccessAgain?.()
         const approval = approvalOf(request, (request.query as Query).emergency, options.reason)
-        const result = await work({ ...options, view: request.view, approval })
+        const result = await work({ ...options, permissions: request.permissions, approval })
         noteChanges(request, options.slot.changes)
         return result
       },
@@ -116,7 +116,7 @@ export function describeCaller(reply: FastifyReply): Omit<WriteRequest, 'kind'> 
   const { request } = reply
   return {
     actor: actorOf(request),
-    view: request.view,
+    permissions: request.permissions,
     approval: approvalOf(request),
     requestId: request.id,
     onRenamed: (former, key) => addWarning(reply, `${former} was renamed, so the change applies to ${key}`),

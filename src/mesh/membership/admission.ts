@@ -51,14 +51,15 @@ export class Admission {
 
   /** Stores the newest state of the candidate and probes it, unless this just happened. */
   consider(address: Address, { update, wantsSync }: Candidate, nowMs: number): void {
-    const held = this.#candidates.get(address)
-    const newest = update !== null && update.incarnation >= (held?.update?.incarnation ?? -1) ? update : held?.update
-    const isDue = held === undefined || nowMs - held.askedMs >= askEveryMs
+    const existing = this.#candidates.get(address)
+    const newest =
+      update !== null && update.incarnation >= (existing?.update?.incarnation ?? -1) ? update : existing?.update
+    const isDue = existing === undefined || nowMs - existing.askedMs >= askEveryMs
     const asks = isDue && this.#budget.take(nowMs)
-    const askedMs = asks ? nowMs : (held?.askedMs ?? Number.NEGATIVE_INFINITY)
+    const askedMs = asks ? nowMs : (existing?.askedMs ?? Number.NEGATIVE_INFINITY)
     this.#candidates.set(address, {
       update: newest ?? null,
-      wantsSync: wantsSync || (held?.wantsSync ?? false),
+      wantsSync: wantsSync || (existing?.wantsSync ?? false),
       askedMs,
     })
     if (asks) this.#ask(address, this.#proof.cookieFor(address, nowMs))

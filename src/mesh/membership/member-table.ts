@@ -167,7 +167,7 @@ export function isLive(known: Pick<MemberView, 'state'> | undefined): boolean {
 }
 
 /** Returns the events for a change of the member at an address, which another node may now use. */
-export function eventsOf(before: Known | undefined, after: Known): readonly MemberEvent[] {
+export function deriveEvents(before: Known | undefined, after: Known): readonly MemberEvent[] {
   const { address, id, state } = after
   if (isLive(before) && isLive(after) && before?.id === id) return []
   const events: MemberEvent[] = []

@@ -77,12 +77,12 @@ export class MessageReceiver {
     }
     this.#learn(update, from)
     this.#notifyFaulty(from)
-    const held = swim.membership.get(from)
-    if (held !== undefined && name !== null) this.#rename(held, name)
-    if (held !== undefined && (held.meta.id !== id || held.meta.url !== url)) {
+    const existing = swim.membership.get(from)
+    if (existing !== undefined && name !== null) this.#rename(existing, name)
+    if (existing !== undefined && (existing.meta.id !== id || existing.meta.url !== url)) {
       // The node was restarted within a second, or its clock was set back. A suspicion makes it outrank its earlier
       // state.
-      if (budget.take('replies')) sender.update(from, { ...held.data(), state: suspect })
+      if (budget.take('replies')) sender.update(from, { ...existing.data(), state: suspect })
     }
     if (viewDigest === known.viewDigest) return
     comparison.hasten()
@@ -209,9 +209,9 @@ export class MessageReceiver {
       return
     }
     news.onRepeated(update)
-    const held = membership.get(host)
+    const existing = membership.get(host)
     // The common case, since each update rides on many probes. swim would ignore it too.
-    if (state === alive && held !== undefined && incarnation <= held.incarnation) return
+    if (state === alive && existing !== undefined && incarnation <= existing.incarnation) return
     if (state !== faulty && this.#isStranger(host)) {
       this.#consider(host, { update, wantsSync: false })
       return

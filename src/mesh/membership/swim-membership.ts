@@ -14,7 +14,7 @@ import { LegacyMessages } from './legacy-messages.ts'
 import { LocalHealth } from './local-health.ts'
 import { MemberBroadcast } from './member-broadcast.ts'
 import { MemberNews } from './member-news.ts'
-import { eventsOf, isLive, type Known, MemberTable } from './member-table.ts'
+import { deriveEvents, isLive, type Known, MemberTable } from './member-table.ts'
 import { MembershipTimer } from './membership-timer.ts'
 import { MessageReceiver } from './message-receiver.ts'
 import { MessageSender } from './message-sender.ts'
@@ -291,7 +291,7 @@ export class SwimMembership implements Membership {
   #onChange(before: Known | undefined, after: Known): void {
     if (after.state !== 'alive') this.#timer.hasten(this.#health.nowMs() + busyTickMs)
     if (isLive(before) !== isLive(after)) this.#timer.hasten(this.#comparison.onChange(this.#health.nowMs()))
-    for (const event of eventsOf(before, after)) for (const listener of this.#listeners) listener(event)
+    for (const event of deriveEvents(before, after)) for (const listener of this.#listeners) listener(event)
     // A node that returns under another address is not missing under the earlier one.
     const isBack = isLive(after) ? !isLive(before) : this.#known.liveViews().some(({ id }) => id === after.id)
     if (isBack) this.forget(after.id, 0)

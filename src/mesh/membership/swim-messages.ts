@@ -45,7 +45,7 @@ export type SwimMessage =
  * the same order.
  */
 export function encodeSwimMessage(type: number, data: unknown): Buffer {
-  return Buffer.from(String.fromCharCode(type) + JSON.stringify(fieldsOf(type, data)))
+  return Buffer.from(String.fromCharCode(type) + JSON.stringify(toFields(type, data)))
 }
 
 /** Length prefix of a message in a compound. */
@@ -67,19 +67,19 @@ export function packSwimMessages(messages: readonly Buffer[], bytesMax: number):
   let room = bytesMax - compoundHeaderBytes
   for (const message of messages) {
     if (message.length + lengthBytes > room && waiting.length > 0) {
-      datagrams.push(compoundOf(waiting))
+      datagrams.push(encodeCompound(waiting))
       waiting = []
       room = bytesMax - compoundHeaderBytes
     }
     waiting.push(message)
     room -= message.length + lengthBytes
   }
-  if (waiting.length > 0) datagrams.push(compoundOf(waiting))
+  if (waiting.length > 0) datagrams.push(encodeCompound(waiting))
   return datagrams
 }
 
 /** compound 1 | count 2 | (length 2 | message) …; little-endian. A single message is sent without a compound. */
-function compoundOf(messages: readonly Buffer[]): Buffer {
+function encodeCompound(messages: readonly Buffer[]): Buffer {
   const [first] = messages
   if (first !== undefined && messages.length === 1) return first
   const header = Buffer.alloc(compoundHeaderBytes)
@@ -89,7 +89,7 @@ function compoundOf(messages: readonly Buffer[]): Buffer {
   return Buffer.concat([header, ...parts])
 }
 
-function fieldsOf(type: number, data: unknown): unknown[] {
+function toFields(type: number, data: unknown): unknown[] {
   if (type === swimTypes.update || type === swimTypes.sync) return updateFields(data as SwimUpdate)
   if (type === swimTypes.region) {
     const { region, isQuestion } = data as RegionReport

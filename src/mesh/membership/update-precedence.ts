@@ -22,9 +22,9 @@ const precedence: Readonly<Record<'unknown' | UpdateState, Readonly<Record<Updat
 /** Returns true if the update replaces the known state of a member. Undefined means an unknown member. */
 export function replaces(
   { state, incarnation }: Pick<SwimUpdate, 'state' | 'incarnation'>,
-  held: Pick<SwimUpdate, 'state' | 'incarnation'> | undefined,
+  existing: Pick<SwimUpdate, 'state' | 'incarnation'> | undefined,
 ): boolean {
-  const needed = precedence[held ? states[held.state] : 'unknown'][states[state]]
-  if (held === undefined || needed === 'none suffices') return needed === 'any'
-  return needed === 'greater' ? incarnation > held.incarnation : incarnation >= held.incarnation
+  const needed = precedence[existing ? states[existing.state] : 'unknown'][states[state]]
+  if (existing === undefined || needed === 'none suffices') return needed === 'any'
+  return needed === 'greater' ? incarnation > existing.incarnation : incarnation >= existing.incarnation
 }

@@ -18,14 +18,14 @@ const pattern = /^(?:([a-z0-9](?:[a-z0-9._-]{0,251}[a-z0-9])?)|\[([0-9a-f:.]{2,4
 
 /** Cached addresses. Each datagram contains one, and a mesh has few. */
 const rememberedMax = 1_000
-const rememberedParts = memoize(rememberedMax, partsOf)
+const rememberedParts = memoize(rememberedMax, splitAddress)
 
 /** Parses `host:port` or `[v6]:port`. Returns null for anything else. */
 export function parseAddress(address: string): Endpoint | null {
   return address.length > addressCharactersMax ? null : rememberedParts(address)
 }
 
-function partsOf(address: string): Endpoint | null {
+function splitAddress(address: string): Endpoint | null {
   const match = pattern.exec(address)
   if (match === null) return null
   const host = match[1] ?? match[2] ?? ''

@@ -91,7 +91,7 @@ export class BulkTransport {
   open(body: Uint8Array): { readonly from: Address; readonly frame: Uint8Array } | null {
     const opened = this.#options.seal.open(body)
     if (opened === null) return null
-    const frame = frameIn(opened)
+    const frame = extractFrame(opened)
     if (frame === null) {
       this.#options.drops.count('malformed')
       return null
@@ -218,7 +218,7 @@ export class BulkTransport {
 }
 
 /** Returns the frame in an envelope, or null if it has none. */
-function frameIn({ channel, body }: Opened): Uint8Array | null {
+function extractFrame({ channel, body }: Opened): Uint8Array | null {
   if (channel !== 'deflated') return channel === 'bulk' ? body : null
   const { inflateRawSync } = process.getBuiltinModule('node:zlib')
   try {

@@ -93,7 +93,7 @@ export class Seal {
     this.#isOpen = this.#keys.length === 0 || options.keyring.includes(null)
     this.#name = Buffer.from(options.cluster, 'utf8')
     this.#meshHash = murmur32(options.cluster)
-    this.#secret = nonceSecretOf(options)
+    this.#secret = deriveNonceSecret(options)
     this.#address = encodeAddress(options.address)
     this.#bodyBytesMax = options.bodyBytesMax
     this.#drops = options.drops
@@ -212,7 +212,7 @@ export class Seal {
   }
 }
 
-function nonceSecretOf({ keyring: [key], cluster }: SealOptions): Buffer {
+function deriveNonceSecret({ keyring: [key], cluster }: SealOptions): Buffer {
   return !key ? Buffer.alloc(32) : Buffer.from(hkdfSync('sha256', key, '', `nonce ${cluster}`, 32))
 }
 

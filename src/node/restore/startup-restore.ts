@@ -7,7 +7,7 @@ import type { Config } from '../../config/config.ts'
 import { emptyRoot } from '../../crdt/digest.ts'
 import type { Mesh } from '../../mesh/mesh.ts'
 import type { Address } from '../../replica/ports.ts'
-import { collectionOf, decodePacket } from '../../replica/wire/wire.ts'
+import { decodePacket, readCollectionIndex } from '../../replica/wire/wire.ts'
 import { verifyBackup } from '../../storage/backup.ts'
 import { DataDirectory, privateMode } from '../../storage/data-directory.ts'
 import { seedTimeoutMs } from '../readiness/startup.ts'
@@ -28,7 +28,7 @@ export interface StartupRestoreDeps extends Pick<RestorerDeps, 'rules' | 'now' |
 /** Rejects a wrong `--restore` before the node creates or opens its data directory. */
 export async function checkRestoreOption(path: string, dataDir: string): Promise<void> {
   // Goes by the path, because the file may be gone by now, or replaced by last night's backup.
-  if ((await readFile(notePathIn(dataDir), 'utf8').catch(() => '')) === resolve(path)) return
+  if ((await readFile(notePath(dataDir), 'utf8').catch(() => '')) === resolve(path)) return
   if (new DataDirectory(dataDir, null).read().records.length > 0)
     throw hasData(`${resolve(dataDir)} already has a database with other data, so start without --restore.`)
   await yieldEvery(verifyBackup(path))
@@ -45,7 +45,7 @@ export async function restoreAtStartup(path: string, deps: StartupRestoreDeps): 
     throw hasData(
       `The cluster '${config.cluster}' is running at ${peers[0]} with other data. Omit --restore to join it.`,
     )
-  await writeFile(notePathIn(config.dataDir), resolve(path), { mode: privateMode, flush: true })
+  await writeFile(notePath(config.dataDir), resolve(path), { mode: privateMode, flush: true })
   await restorer.restore(plan)
 }
 
@@ -75,7 +75,7 @@ async function findPeersWithData({ config, mesh, rules, now, logger }: StartupRe
   if (!config.multicast && config.seeds.length === 0 && mesh.membership.members().length <= 1) return []
   const roots = new Map<Address, string>()
   const stopListening = mesh.onPacket((from, bytes) => {
-    const packet = collectionOf(bytes) === 0 && decodePacket(bytes)
+    const packet = readCollectionIndex(bytes) === 0 && decodePacket(bytes)
     if (typeof packet === 'object') roots.set(from, packet.root)
   })
   const withData = () => [...roots].flatMap(([address, root]) => (root === emptyRoot ? [] : address))
@@ -95,6 +95,6 @@ async function findPeersWithData({ config, mesh, rules, now, logger }: StartupRe
   return withData()
 }
 
-function notePathIn(dataDir: string): string {
+function notePath(dataDir: string): string {
   return join(dataDir, 'flags.restored-from')
 }

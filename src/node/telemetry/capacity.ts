@@ -1,7 +1,7 @@
 import type { Logger } from 'pino'
 import type { LogSize } from '../../catalog/audit-log/change-log.ts'
 import type { Catalog } from '../../catalog/ports.ts'
-import { memoryFor, rulesetBytesIn } from '../../http/transport/memory.ts'
+import { estimateMemory, fittingRulesetBytes } from '../../http/transport/memory.ts'
 
 /** Warn before the ruleset reaches 90%, where the node starts rejecting new flags. */
 const warnedShare = 0.8
@@ -24,8 +24,8 @@ export function auditLogHints(size: LogSize): readonly string[] {
 
 /** Returns a hint if the ruleset does not fit into this node with all kinds of clients. */
 export function memoryHints(rulesetBytes: number, memoryBytes: number): readonly string[] {
-  if (rulesetBytes <= rulesetBytesIn(memoryBytes)) return []
-  const [needed, present] = [memoryFor(rulesetBytes), memoryBytes].map((bytes) => Math.ceil(bytes / 2 ** 20))
+  if (rulesetBytes <= fittingRulesetBytes(memoryBytes)) return []
+  const [needed, present] = [estimateMemory(rulesetBytes), memoryBytes].map((bytes) => Math.ceil(bytes / 2 ** 20))
   return [
     `the flags may need ${needed} MB of memory with third-party SDKs, and this node has ${present} MB: give it more memory, or delete unused flags`,
   ]

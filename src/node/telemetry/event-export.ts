@@ -4,7 +4,7 @@ import type { Logger } from 'pino'
 import manifest from '../../../package.json' with { type: 'json' }
 import { murmur32 } from '../../base/hashing/hash.ts'
 import type { EventSink } from '../../http/ports.ts'
-import { logDiagnostics, resourceOf, shutDown } from './otel-environment.ts'
+import { detectResource, logDiagnostics, shutDown } from './otel-environment.ts'
 
 /** Events buffered per thread. Any more are dropped and counted. */
 const queueMax = 10_000
@@ -39,7 +39,7 @@ export async function startEventExport({ env, percent, logger }: EventExportOpti
       import('@opentelemetry/core'),
       import('@opentelemetry/sdk-logs'),
       import('@opentelemetry/exporter-logs-otlp-http'),
-      resourceOf(env, logger),
+      detectResource(env, logger),
       logDiagnostics(logger),
     ])
   const counters = { sent: 0, dropped: 0 }

@@ -90,7 +90,7 @@ export class LineWriter {
       }
       const rest = error ? bytes.subarray(bytes.length) : bytes.subarray(written)
       if (rest.length > 0) return this.#writeBytes(rest)
-      if (error) this.#lost += linesIn(bytes)
+      if (error) this.#lost += countLines(bytes)
       else if (this.#lost > 0) this.onRecovered(this.#takeLost())
       this.#waitingBytes = this.#waiting.reduce((sum, line) => sum + line.length, 0)
       if (this.#idle.length > 0) this.#writeNext()
@@ -99,6 +99,6 @@ export class LineWriter {
   }
 }
 
-function linesIn(bytes: Buffer): number {
+function countLines(bytes: Buffer): number {
   return bytes.toString('latin1').split('\n').length - 1
 }

@@ -29,7 +29,7 @@ export async function logDiagnostics(logger: Logger): Promise<void> {
 }
 
 /** Describes this service to collectors, from OTEL_SERVICE_NAME and OTEL_RESOURCE_ATTRIBUTES. */
-export async function resourceOf(env: NodeJS.ProcessEnv, logger: Logger): Promise<Resource> {
+export async function detectResource(env: NodeJS.ProcessEnv, logger: Logger): Promise<Resource> {
   const { resourceFromAttributes } = await import('@opentelemetry/resources')
   const { OTEL_SERVICE_NAME: name, OTEL_RESOURCE_ATTRIBUTES: attributes = '' } = env
   return resourceFromAttributes({

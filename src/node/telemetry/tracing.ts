@@ -5,7 +5,7 @@ import type { TraceFastRequest } from '../../http/fast-path/fast-router.ts'
 import { loggedUrl } from '../../http/server/logged-url.ts'
 import type { AppDeps } from '../../http/shared-deps.ts'
 import { withoutPrefix } from '../../http/transport/url-prefix.ts'
-import { logDiagnostics, resourceOf, shutDown } from './otel-environment.ts'
+import { detectResource, logDiagnostics, shutDown } from './otel-environment.ts'
 
 /** Traces of requests on their way to a collector. */
 export interface Tracing {
@@ -38,7 +38,7 @@ export async function startTracing(env: NodeJS.ProcessEnv, logger: Logger): Prom
     import('@fastify/otel'),
     import('@opentelemetry/sdk-trace-node'),
     import('@opentelemetry/exporter-trace-otlp-http'),
-    resourceOf(env, logger),
+    detectResource(env, logger),
     logDiagnostics(logger),
   ])
   const spanProcessors = [withoutMessages, new sdk.BatchSpanProcessor(new OTLPTraceExporter())]

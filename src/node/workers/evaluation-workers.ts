@@ -60,7 +60,7 @@ export class EvaluationWorkers {
       deps.catalog.onChange(({ wasPrepared }) => wasPrepared && this.#change([], true)),
       deps.catalog.onRegisters((registerKeys, isInForce) => {
         if (isInForce) this.#change(registerKeys)
-        else this.#tell({ type: 'coming', registers: registersOf(this.#deps.rules, registerKeys) })
+        else this.#tell({ type: 'coming', registers: copyRegisters(this.#deps.rules, registerKeys) })
       }),
     ]
     deps.node.onStale(() => this.#publishState())
@@ -121,7 +121,7 @@ export class EvaluationWorkers {
       if (!this.#closing) setTimeout(() => this.#replace(), replaceAfterMs).unref()
     })
     const registerKeys = Array.from(rules.heads(), ({ key }) => key)
-    const registers = [...outdated.fallbacks(), ...registersOf(rules, registerKeys)]
+    const registers = [...outdated.fallbacks(), ...copyRegisters(rules, registerKeys)]
     const number = Atomics.load(this.#task.shared, newest)
     send(worker, { type: 'peers', headers: this.#peerHeaders })
     send(worker, { type: 'changed', number, root: this.#root, registers, isWhole: false })
@@ -161,7 +161,7 @@ export class EvaluationWorkers {
 
   #change(registerKeys: readonly string[], isWhole = false): void {
     this.#root = this.#deps.catalog.root()
-    const registers = registersOf(this.#deps.rules, registerKeys)
+    const registers = copyRegisters(this.#deps.rules, registerKeys)
     this.#tell({ type: 'changed', number: this.#next(), root: this.#root, registers, isWhole })
   }
 
@@ -180,7 +180,7 @@ function send(worker: Worker, message: ToWorker): void {
 }
 
 /** Copies the values, because a view would transfer its whole buffer. */
-function registersOf(rules: Collection, registerKeys: readonly string[]): RegisterValue[] {
+function copyRegisters(rules: Collection, registerKeys: readonly string[]): RegisterValue[] {
   return registerKeys.flatMap((key) => {
     if (!parseRulesetKey(key)) return []
     const { stamp = '', seen, value = null } = rules.get(key) ?? {}

@@ -18,9 +18,9 @@ export class KnownKeys {
     this.#ask = ask
   }
 
-  recall = (secret: string, nowMs: number): Credential | undefined => validIn(this.#known.secret, secret, nowMs)
+  recall = (secret: string, nowMs: number): Credential | undefined => findValid(this.#known.secret, secret, nowMs)
 
-  recallPage = (id: string, nowMs: number): Credential | undefined => validIn(this.#known.id, id, nowMs)
+  recallPage = (id: string, nowMs: number): Credential | undefined => findValid(this.#known.id, id, nowMs)
 
   streamToken = (caller: Caller | null): string | undefined => (caller ? this.#streamTokens.get(caller) : undefined)
 
@@ -44,7 +44,7 @@ export class KnownKeys {
   /** Returns the keys used since the last call. */
   drainUses(): (readonly [id: string, lastUsedMs: number])[] {
     const all = Object.values(this.#known).flatMap((known) => [...known.values()])
-    const used = all.filter((held) => held !== null && held.window.lastUsedMs > 0) as Credential[]
+    const used = all.filter((existing) => existing !== null && existing.window.lastUsedMs > 0) as Credential[]
     return used.map(({ caller, window }) => {
       const { lastUsedMs } = window
       window.lastUsedMs = 0
@@ -57,9 +57,13 @@ export class KnownKeys {
   }
 }
 
-function validIn(known: BoundedCache<string, Credential | null>, text: string, nowMs: number): Credential | undefined {
-  const held = known.get(text)
-  if (!held || nowMs < held.expiresAtMs) return held ?? undefined
+function findValid(
+  known: BoundedCache<string, Credential | null>,
+  text: string,
+  nowMs: number,
+): Credential | undefined {
+  const existing = known.get(text)
+  if (!existing || nowMs < existing.expiresAtMs) return existing ?? undefined
   known.delete(text)
   return undefined
 }

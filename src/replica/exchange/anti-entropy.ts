@@ -2,7 +2,7 @@ import type { Now } from '../../base/clock.ts'
 import type { Progress } from '../../base/errors.ts'
 import { syncsServedMax } from '../../base/limits.ts'
 import type { RegisterHead, RegisterRecord } from '../../crdt/register.ts'
-import { headOf } from '../../crdt/register.ts'
+import { toHead } from '../../crdt/register.ts'
 import type { RegisterMap } from '../../crdt/register-map.ts'
 import type { CollectionDeps } from '../collection-deps.ts'
 import { type DeletionHorizon, neverForgot, predates } from '../deletion-horizon.ts'
@@ -126,24 +126,24 @@ export class AntiEntropy {
   onFrame(now: Now, from: Address, frame: SyncFrame): void {
     // The sender learns in its next session that it is behind.
     if (frame.records.length > 0 && this.#deps.horizon.isAheadOf(frame)) return
-    const running = this.#find(from, frame.session) ?? (frame.turn === 0 ? this.#serve(now, from, frame) : undefined)
-    if (running === undefined || frame.turn !== running.session.turn + 1) {
+    const running = this.#find(from, frame.session) ?? (frame.round === 0 ? this.#serve(now, from, frame) : undefined)
+    if (running === undefined || frame.round !== running.session.round + 1) {
       if (running !== undefined) this.#deps.counters.add('frames_dropped_stale')
       this.#takeLate(now, from, frame)
       return
     }
     const { session } = running
-    if (frame.turn > 0) this.#timeout.onWait(now.monotonicMs - running.activeMs)
+    if (frame.round > 0) this.#timeout.onWait(now.monotonicMs - running.activeMs)
     running.activeMs = now.monotonicMs
     session.onAnswer(now.monotonicMs)
     session.theyJoin = frame.isJoining
-    session.turn = frame.turn
+    session.round = frame.round
     this.#compareHorizons(now, running, frame)
     this.#deps.counters.add('sync_records_received', frame.records.length)
     const records = this.#host.admit(now, frame.records)
     if (!session.isWithholding) for (const record of this.#host.absorb(now, records)) running.news.push(record)
     session.take({ ...frame, records })
-    if (frame.turn <= 1) this.#host.onRoot(now, from, frame.root)
+    if (frame.round <= 1) this.#host.onRoot(now, from, frame.root)
     if (!frame.done) running.roots.add(frame.root)
     if (frame.onlyLog && frame.more && !session.hasQuestions) this.#joinEarly(now, running)
     if (frame.done) this.#end(now, running, 'done', frame.root)
@@ -176,7 +176,7 @@ export class AntiEntropy {
   /** Decides after a comparison whether the next session merges. */
   #judge(now: Now, running: Running): SyncOutcome {
     const { session, theirHorizonMs } = running
-    const doubtful = this.#doubtfulOf(now, running, session.unknownToPeer.map(headOf))
+    const doubtful = this.#doubtfulOf(now, running, session.unknownToPeer.map(toHead))
     if (doubtful.length > 0) {
       this.#deps.effects.emit({ type: 'too-old', peer: session.peer, doubtful })
       return 'too-old'
@@ -214,9 +214,9 @@ export class AntiEntropy {
     if (this.#opened?.session.peer === from && this.#opened.session.id === id) this.#end(now, this.#opened, 'busy')
   }
 
-  onTimeout(now: Now, { peer, session, turn }: Extract<CollectionTimer, { kind: 'sync-timeout' }>): void {
+  onTimeout(now: Now, { peer, session, round }: Extract<CollectionTimer, { kind: 'sync-timeout' }>): void {
     const running = this.#find(peer, session)
-    if (running === undefined || running.session.turn !== turn) return
+    if (running === undefined || running.session.round !== round) return
     if (this.#deps.effects.isSending(peer)) {
       this.#armTimeout(running.session)
       return
@@ -241,7 +241,7 @@ export class AntiEntropy {
 
   #serve(now: Now, from: Address, frame: SyncFrame): Running | undefined {
     // A peer only runs one session at a time, so it has either abandoned these or restarted.
-    const givenUp = this.#with(from).filter((running) => running !== this.#opened || running.session.turn > 0)
+    const givenUp = this.#with(from).filter((running) => running !== this.#opened || running.session.round > 0)
     // A new session would resend the records that are still in flight.
     if (givenUp.length > 0 && this.#deps.effects.isSending(from)) return this.#refuse(from, frame)
     for (const running of givenUp) this.#end(now, running, 'yielded')
@@ -279,13 +279,13 @@ export class AntiEntropy {
     const { session } = running
     const { id, peer } = session
     session.onSpeak(now.monotonicMs)
-    for (let room = session.turnBytes; ; ) {
+    for (let room = session.roundBytes; ; ) {
       const bytes = Math.min(frameBytesWanted, room)
       const said = session.next(bytes)
       room -= bytes
       // Peers merge one frame while the next is on its way.
       const goesOn = room > 0 && session.hasOnlyRecords
-      const turn = ++session.turn
+      const round = ++session.round
       this.#deps.counters.add('sync_records_sent', said.records.length)
       const forgotAtWallMs = this.#deps.horizon.toWire(now, running.isEarlierNewcomer)
       // The peer then has the same.
@@ -297,7 +297,7 @@ export class AntiEntropy {
       this.#deps.outbox.sendFrame(peer, {
         kind: 'sync',
         session: id,
-        turn,
+        round,
         ...state,
         ...said,
         goesOn,
@@ -309,8 +309,8 @@ export class AntiEntropy {
     }
   }
 
-  #armTimeout({ id, peer, turn }: SyncSession): void {
-    this.#deps.effects.setTimer({ kind: 'sync-timeout', peer, session: id, turn }, this.#timeout.ms)
+  #armTimeout({ id, peer, round }: SyncSession): void {
+    this.#deps.effects.setTimer({ kind: 'sync-timeout', peer, session: id, round }, this.#timeout.ms)
   }
 
   /** `theirRoot` is the root of the peer after the session, if it has sent the last frame. */

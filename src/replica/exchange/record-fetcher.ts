@@ -6,7 +6,7 @@ import type { Counters } from '../counters.ts'
 import type { Outbox } from '../gossip/outbox.ts'
 import type { Address } from '../ports.ts'
 import type { AckTarget, Announcement, Rumor } from '../wire/wire-fields.ts'
-import { frameBytesWanted, framesOf } from './record-frames.ts'
+import { frameBytesWanted, splitIntoFrames } from './record-frames.ts'
 
 /** Time until a missing announced record is requested again. */
 const timeoutMs = 1_000
@@ -70,7 +70,7 @@ export class RecordFetcher {
       if (record !== undefined) records.push(record)
     }
     let bytes = 0
-    for (const chunk of framesOf(records)) {
+    for (const chunk of splitIntoFrames(records)) {
       if (bytes >= bytesServedMax) break
       bytes += chunk.bytes
       this.#outbox.sendFrame(to, { kind: 'records', records: chunk.records })

@@ -10,7 +10,7 @@ export interface RecordFrame {
 }
 
 /** Splits records into frames of about `frameBytesWanted`. A larger record gets its own frame. */
-export function* framesOf(records: Iterable<RegisterRecord>): Iterable<RecordFrame> {
+export function* splitIntoFrames(records: Iterable<RegisterRecord>): Iterable<RecordFrame> {
   let frame: RegisterRecord[] = []
   let bytes = 0
   for (const record of records) {

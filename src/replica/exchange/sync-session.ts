@@ -1,7 +1,7 @@
 import { packedBytesMax } from '../../crdt/delta.ts'
 import { bucketCount, fingerprintText } from '../../crdt/digest.ts'
 import type { Entry } from '../../crdt/entry.ts'
-import { bucketBits, type KeyRange, partsOf, positionBits, type RangeSummary } from '../../crdt/key-range.ts'
+import { bucketBits, type KeyRange, positionBits, type RangeSummary, splitRange } from '../../crdt/key-range.ts'
 import { compareRecords } from '../../crdt/merge.ts'
 import type { RegisterRecord } from '../../crdt/register.ts'
 import type { RegisterMap } from '../../crdt/register-map.ts'
@@ -9,7 +9,7 @@ import type { RegisterSnapshot } from '../../crdt/register-snapshot.ts'
 import type { WriteFormat } from '../incomplete-writes.ts'
 import type { Address } from '../ports.ts'
 import type { SyncFrame } from '../wire/wire-fields.ts'
-import { fingerprintBytes, listOf, listOverheadBytes, type RangeList, summaryBytes } from '../wire/wire-ranges.ts'
+import { fingerprintBytes, listOverheadBytes, type RangeList, summaryBytes, toRangeList } from '../wire/wire-ranges.ts'
 import { frameBytesWanted } from './record-frames.ts'
 
 /** Ranges up to this size are listed rather than split further. A list of 32 costs as much as 16 summaries. */
@@ -18,17 +18,17 @@ const listedMax = 32
 const buckets: readonly KeyRange[] = Array.from({ length: bucketCount }, (_, prefix) => ({ bits: bucketBits, prefix }))
 
 /** Bytes per round on the slowest link, an unknown one, and the fastest, where peers merge while more arrives. */
-const turnBytesMin = 8 * 1024
-const firstTurnBytes = 32 * 1024
-const turnBytesMax = 8 * frameBytesWanted
+const roundBytesMin = 8 * 1024
+const firstRoundBytes = 32 * 1024
+const roundBytesMax = 8 * frameBytesWanted
 /** A round should take about a second, so that a dropped link loses little and a slow one stays busy. */
-const shortTurnMs = 500
-const longTurnMs = 1_500
+const shortRoundMs = 500
+const longRoundMs = 1_500
 /** How much of a round's duration we attribute to a busy peer rather than the link. */
 const latencyMsMax = 1_000
 
 /** What one side says in a round, apart from its state. */
-export type Turn = Pick<
+export type Round = Pick<
   SyncFrame,
   'more' | 'done' | 'onlyLog' | 'remaining' | 'summaries' | 'lists' | 'wants' | 'records'
 >
@@ -57,14 +57,14 @@ export interface SessionOptions {
 export class SyncSession {
   readonly id: number
   readonly peer: Address
-  /** Turn of the last frame of either side. */
-  turn = -1
+  /** Round of the last frame of either side. */
+  round = -1
   received = 0
   sent = 0
   /** By the monotonic clock. */
   startedMs = 0
-  /** Bytes per turn. Adapts to the link. */
-  turnBytes = firstTurnBytes
+  /** Bytes per round. Adapts to the link. */
+  roundBytes = firstRoundBytes
   /** True if the peer has not synchronized since its start. It gets counted registers, such as a log, last. */
   theyJoin = false
   /** Number of records that the peer still has to send before its log. */
@@ -148,7 +148,7 @@ export class SyncSession {
     return (this.#withheld ?? []).filter(({ key }) => !this.#theirs.has(key))
   }
 
-  /** Call it at the beginning of a turn of this side. */
+  /** Call it at the beginning of a round of this side. */
   onSpeak(monotonicMs: number): void {
     this.#spokeMs = monotonicMs
   }
@@ -161,12 +161,12 @@ export class SyncSession {
     // A busy peer adds the same delay whatever the round size.
     this.#latencyMs = Math.min(this.#latencyMs, tookMs)
     const sendingMs = tookMs - this.#latencyMs
-    if (sendingMs < shortTurnMs) this.turnBytes = Math.min(turnBytesMax, 2 * this.turnBytes)
-    else if (sendingMs > longTurnMs) this.turnBytes = Math.max(turnBytesMin, this.turnBytes / 2)
+    if (sendingMs < shortRoundMs) this.roundBytes = Math.min(roundBytesMax, 2 * this.roundBytes)
+    else if (sendingMs > longRoundMs) this.roundBytes = Math.max(roundBytesMin, this.roundBytes / 2)
   }
 
-  /** Processes the peer's turn. */
-  take(frame: Turn): void {
+  /** Processes the peer's round. */
+  take(frame: Round): void {
     this.#theyHaveMore = frame.more
     this.#isFilling = frame.more && frame.records.length > 0
     this.received += frame.records.length
@@ -196,7 +196,7 @@ export class SyncSession {
   }
 
   /** Returns the next frame, up to about `bytes`. */
-  next(bytes = frameBytesWanted): Turn {
+  next(bytes = frameBytesWanted): Round {
     let room = bytes
     const summaries: RangeSummary[] = []
     const lists: RangeList[] = []
@@ -207,7 +207,7 @@ export class SyncSession {
     }
     while (this.#lists.length > 0 && room > 0) {
       const range = this.#lists.pop() as KeyRange
-      const list = listOf(range, this.state.entriesIn(range))
+      const list = toRangeList(range, this.state.entriesIn(range))
       lists.push(list)
       room -= listBytes(list)
     }
@@ -254,7 +254,7 @@ export class SyncSession {
     else if (theirs.bits === positionBits || (ours.count <= listedMax && this.#waitingIn(theirs).length === 0))
       this.#lists.push(theirs)
     // If the peer lists its records, it does not send those that wait here.
-    else this.#summaries.push(...partsOf(theirs))
+    else this.#summaries.push(...splitRange(theirs))
   }
 
   #waitingIn(range: KeyRange): Entry[] {

@@ -5,7 +5,7 @@ import type { CollectionDeps } from '../collection-deps.ts'
 import type { Address } from '../ports.ts'
 import type { Rumor } from '../wire/wire-fields.ts'
 import type { Peer } from './peers.ts'
-import { packetsOf } from './rumor-packets.ts'
+import { packRumors } from './rumor-packets.ts'
 
 /** Delay between a push and the first repeat, which reaches peers whose datagrams were lost. */
 const firstTickMs = 60
@@ -184,7 +184,7 @@ export class Gossip {
     const rumors = Array.from(this.#known, (key) => (this.#queue.get(key) as Queued).rumor)
     this.#known.clear()
     const neighbours = this.#deps.peers.neighbours(this.#deps.self).map(({ address }) => address)
-    for (const packet of packetsOf(rumors, 0)) this.#deps.outbox.sendPacket(now, neighbours, packet)
+    for (const packet of packRumors(rumors, 0)) this.#deps.outbox.sendPacket(now, neighbours, packet)
   }
 
   #push(now: Now, fanoutMin = 0): void {
@@ -202,7 +202,7 @@ export class Gossip {
     const to = this.#select(Math.max(fanoutMin, this.#randomFanout()), isHolder, isOwn)
     const sendPackets = (queued: readonly Queued[], receivers: readonly Address[]) => {
       const rumors = queued.map(({ rumor }) => rumor)
-      for (const packet of packetsOf(rumors, this.#deps.profile.inlineBytesMax))
+      for (const packet of packRumors(rumors, this.#deps.profile.inlineBytesMax))
         this.#deps.outbox.sendPacket(now, receivers, { ...packet, toAll })
     }
     const toAll = to.length === this.#deps.peers.size

@@ -20,7 +20,7 @@ export interface RumorPacket {
  * Distributes rumors to as few packets as possible, in order. Announces records above `inlineBytesMax`, or larger than
  * a packet.
  */
-export function packetsOf(rumors: readonly Rumor[], inlineBytesMax: number): RumorPacket[] {
+export function packRumors(rumors: readonly Rumor[], inlineBytesMax: number): RumorPacket[] {
   const packets: RumorPacket[] = []
   let packet = { rumors: [] as Rumor[], announcements: [] as Announcement[] }
   let room = 0

@@ -66,11 +66,11 @@ export interface SyncFrame {
   readonly kind: 'sync'
   readonly session: number
   /** Number of the frame, counted by both sides together from 0. */
-  readonly turn: number
+  readonly round: number
   readonly root: string
   /** The sender's wall clock. */
   readonly wallMs: number
-  /** True if the sender has more for its next turn. */
+  /** True if the sender has more for its next round. */
   readonly more: boolean
   /** True if the session is over. */
   readonly done: boolean
@@ -173,7 +173,7 @@ export function frameFields(frame: Frame): unknown[] {
       return [
         kind,
         frame.session,
-        frame.turn,
+        frame.round,
         bytesOfHex(frame.root),
         frame.wallMs,
         packSyncFlags(frame),
@@ -213,13 +213,13 @@ export function readFrame(fields: readonly unknown[]): Frame | undefined {
 }
 
 function readSync(fields: readonly unknown[]): SyncFrame | undefined {
-  const [, session, turn, rootPacked, wallMs, flags, forgotAtWallMs] = fields
+  const [, session, round, rootPacked, wallMs, flags, forgotAtWallMs] = fields
   const root = readRoot(rootPacked)
   const summaries = unpackSummaries(fields[7])
   const lists = unpackLists(fields[8])
   const wants = unpackLists(fields[9])
   const records = readAll(fields[10], unpackRecord)
-  if (fields.length < 11 || !isCount(session) || !isCount(turn) || !isCount(flags)) return undefined
+  if (fields.length < 11 || !isCount(session) || !isCount(round) || !isCount(flags)) return undefined
   if (root === undefined || !isCount(wallMs) || (forgotAtWallMs !== -1 && !isCount(forgotAtWallMs))) return undefined
   if (summaries === undefined || lists === undefined || wants === undefined || records === undefined) return undefined
   const more = (flags & 1) !== 0
@@ -229,7 +229,7 @@ function readSync(fields: readonly unknown[]): SyncFrame | undefined {
   const isJoining = (flags & 16) !== 0
   const remaining = Math.floor(flags / remainingUnit)
   const state = { root, wallMs, more, done, goesOn, onlyLog, isJoining, remaining, forgotAtWallMs }
-  return { kind: 'sync', session, turn, ...state, summaries, lists, wants, records }
+  return { kind: 'sync', session, round, ...state, summaries, lists, wants, records }
 }
 
 /** Reads all items. Returns undefined if the value is not an array or an item is invalid. */

@@ -63,7 +63,7 @@ export function unpackLists(packed: unknown): RangeList[] | undefined {
   return lists
 }
 
-export function listOf(range: KeyRange, fingerprints: Iterable<Fingerprint>): RangeList {
+export function toRangeList(range: KeyRange, fingerprints: Iterable<Fingerprint>): RangeList {
   return { bits: range.bits, prefix: range.prefix, fingerprints: Array.from(fingerprints, fingerprintText) }
 }
 

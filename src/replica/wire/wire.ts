@@ -23,7 +23,7 @@ const packr = new Packr({ useRecords: false })
 export type WireFault = 'oversized' | 'foreign' | 'version' | 'corrupt' | 'malformed'
 
 /** Returns the collection of a message, or 0 for invalid bytes. */
-export function collectionOf(bytes: Uint8Array): number {
+export function readCollectionIndex(bytes: Uint8Array): number {
   return (bytes[versionAt] ?? 0) >> 4
 }
 
@@ -53,7 +53,7 @@ function encode(fields: readonly unknown[], collection: number): Uint8Array {
   bytes[0] = magic[0]
   bytes[1] = magic[1]
   bytes[versionAt] = (collection << 4) | protocolVersion
-  const checksum = checksumOf(body, collection)
+  const checksum = computeChecksum(body, collection)
   // Takes a tenth of the time of a DataView, which moves the bytes out of the JavaScript heap.
   for (let i = 0; i < 4; i++) bytes[checksumAt + i] = checksum >>> (24 - 8 * i)
   bytes.set(body, prefixBytes)
@@ -67,14 +67,14 @@ function decode(bytes: Uint8Array, bytesMax: number): unknown[] | WireFault {
   if (bytes.length <= prefixBytes) return 'malformed'
   const body = bytes.subarray(prefixBytes)
   const checksum = new DataView(bytes.buffer, bytes.byteOffset).getUint32(checksumAt)
-  if (checksum !== checksumOf(body, collectionOf(bytes))) return 'corrupt'
+  if (checksum !== computeChecksum(body, readCollectionIndex(bytes))) return 'corrupt'
   if (!isPlainMessagePack(bytes, prefixBytes)) return 'malformed'
   const fields = unpack(body)
   return Array.isArray(fields) ? fields : 'malformed'
 }
 
 /** Includes the collection, so that a flipped bit cannot move a register to another one. */
-function checksumOf(body: Uint8Array, collection: number): number {
+function computeChecksum(body: Uint8Array, collection: number): number {
   return (murmur32Bytes(body) ^ Math.imul(collection, 0x9e37_79b1)) >>> 0
 }
 

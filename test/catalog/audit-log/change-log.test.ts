@@ -4,7 +4,7 @@ import { expect, test } from 'vitest'
 import { yieldEvery } from '../../../src/base/pauses/yield-every.ts'
 import { type ChangeLog, createChangeLog } from '../../../src/catalog/audit-log/change-log.ts'
 import { encodeEntry, isGenuine, type LoggedChange, writtenAtMs } from '../../../src/catalog/audit-log/log-entry.ts'
-import { headOf, type RegisterRecord } from '../../../src/crdt/register.ts'
+import { type RegisterRecord, toHead } from '../../../src/crdt/register.ts'
 import { makeStamp, noStamp } from '../../../src/crdt/stamp.ts'
 import { compression } from '../../../src/node/compression.ts'
 import { writeAs } from '../../support/write-as.ts'
@@ -265,7 +265,7 @@ function sha256(input: string | Uint8Array): string {
 function openLog(records: readonly RegisterRecord[], entriesMax = 1_000): ChangeLog {
   const held = new Map(records.map((record) => [record.key, record]))
   const log = createChangeLog({
-    collection: { get: (key) => held.get(key), heads: () => held.values().map(headOf) },
+    collection: { get: (key) => held.get(key), heads: () => held.values().map(toHead) },
     nodeId: '00',
     newId: () => '00',
     sha256,

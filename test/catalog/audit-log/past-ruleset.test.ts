@@ -2,7 +2,7 @@ import fc from 'fast-check'
 import { afterEach, expect, test, vi } from 'vitest'
 import { runAtOnce } from '../../../src/base/pauses/steps.ts'
 import { type PastDeps, rulesetAt } from '../../../src/catalog/audit-log/past-ruleset.ts'
-import { flagModelOf, segmentModelOf } from '../../../src/catalog/model/resource-model.ts'
+import { createFlagModel, createSegmentModel } from '../../../src/catalog/model/resource-model.ts'
 import type { Flag, Segment } from '../../../src/evaluation/model/model.ts'
 import { inputCount } from '../../support/input-count.ts'
 import { writeAs } from '../../support/write-as.ts'
@@ -101,7 +101,7 @@ function withoutLives({ catalog, rules }: TestNode): PastDeps<Flag, Segment> {
     completeSinceMs: () => Number.NEGATIVE_INFINITY,
     environments: () => [],
   }
-  const models = { flags: flagModelOf(ruleset), segments: segmentModelOf(ruleset) }
+  const models = { flags: createFlagModel(ruleset), segments: createSegmentModel(ruleset) }
   return { ...models, log, ruleset, collection: rules }
 }
 

@@ -12,9 +12,9 @@ test.each<[name: string, holder: Partial<KeyHolder>, highest: Level, userIds: bo
   ['the stream token of a browser key', { role: 'evaluate', browser: true, byToken: true }, 'changes', false],
 ])('%s sees what its level includes', (_name, holder, highest, userIds) => {
   const levels: Level[] = ['nothing', 'changes', 'values', 'rules', 'definitions']
-  const view = viewOf(holder)
-  expect(levels.filter((level) => view.sees(level)).at(-1)).toBe(highest)
-  expect(view.userIds).toBe(userIds)
+  const permissions = viewOf(holder)
+  expect(levels.filter((level) => permissions.sees(level)).at(-1)).toBe(highest)
+  expect(permissions.userIds).toBe(userIds)
 })
 
 test('a flag has no settings of environments that the key does not see, and does not name their last author', () => {
@@ -28,16 +28,16 @@ test('a flag has no settings of environments that the key does not see, and does
 })
 
 test('a list covers the namespace of the request, or all that the key sees', () => {
-  const view = viewOf({ namespaces: ['a', 'b'] })
-  expect([view.namespacesAsked('a'), view.namespacesAsked(undefined)]).toEqual([['a'], ['a', 'b']])
+  const permissions = viewOf({ namespaces: ['a', 'b'] })
+  expect([permissions.namespacesAsked('a'), permissions.namespacesAsked(undefined)]).toEqual([['a'], ['a', 'b']])
   expect(viewOf().namespacesAsked(undefined)).toBeUndefined()
 })
 
 test('a request for a hidden environment is rejected', () => {
   viewOf().checkEnvironments(['prod'])
-  const view = viewOf({ environments: ['qa', 'dev'] })
-  view.checkEnvironments(['dev', 'qa'])
-  expect(() => view.checkEnvironments(['qa', 'prod'])).toThrow(
+  const permissions = viewOf({ environments: ['qa', 'dev'] })
+  permissions.checkEnvironments(['dev', 'qa'])
+  expect(() => permissions.checkEnvironments(['qa', 'prod'])).toThrow(
     'The key is restricted to the environment qa, dev, but the request is for prod.',
   )
 })

@@ -5,9 +5,9 @@ import { shownChanges } from '../../../src/catalog/batch/planned-changes.ts'
 const change = { kind: 'flag', namespace: 'default', key: 'a', change: 'created' } as const
 
 test('a preview has no settings of environments that the key does not see', () => {
-  const view = new Permissions({ role: 'write', environments: ['staging'] })
+  const permissions = new Permissions({ role: 'write', environments: ['staging'] })
   const after = { key: 'a', environments: { staging: { enabled: true }, production: { enabled: true } } }
-  expect(shownChanges([{ ...change, after }], view)).toEqual([
+  expect(shownChanges([{ ...change, after }], permissions)).toEqual([
     { ...change, after: { key: 'a', environments: { staging: { enabled: true } } } },
   ])
 })

@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { charactersOf, newListsMax, withOrderedUsers, withUsers } from '../../../src/catalog/model/user-lists.ts'
+import { countCharacters, newListsMax, withOrderedUsers, withUsers } from '../../../src/catalog/model/user-lists.ts'
 import { createTestbed } from '../../http/testbed.ts'
 import { heavy } from '../../support/heavy.ts'
 import { inputCount } from '../../support/input-count.ts'
@@ -116,7 +116,7 @@ test('the parts of a list have each user once after any change, and fit into reg
         expect(new Set(next.flat()).symmetricDifference(expected).size).toBe(0)
         expect(next.flat().length).toBe(expected.size)
         expect(next.length - lists.length).toBeLessThanOrEqual(newListsMax(change.add))
-        expect(Math.max(...next.map(charactersOf))).toBeLessThanOrEqual(250_000)
+        expect(Math.max(...next.map(countCharacters))).toBeLessThanOrEqual(250_000)
         lists = next
       }
     }),

@@ -47,7 +47,7 @@ async function company(first = 'init staging production') {
     /** Returns what users get after the node has checked its releases at a later time. */
     async after(minutes: number, environment = 'production') {
       vi.setSystemTime(Date.now() + minutes * 60_000)
-      await releasesOf(catalog).look()
+      await releasesOf(catalog).checkRollouts()
       // This write ends after those of the check.
       await run(`set pay description=${users++}`)
       const flag = catalog.flags.get('default', catalog.currentKey('default', 'pay'))

@@ -7,7 +7,7 @@ import { EvaluationCounter } from '../../../src/counters/evaluations/evaluation-
 import { encodeSlice, readCounts, untilOf } from '../../../src/counters/evaluations/slice.ts'
 import { Flush } from '../../../src/counters/flush.ts'
 import { usageCollection } from '../../../src/counters/usage-collection.ts'
-import { headOf, type RegisterRecord } from '../../../src/crdt/register.ts'
+import { type RegisterRecord, toHead } from '../../../src/crdt/register.ts'
 import { makeStamp, noStamp } from '../../../src/crdt/stamp.ts'
 import { countsOf } from '../../../src/features/usage/model/read-counts.ts'
 import { isExpired } from '../../../src/replica/retention.ts'
@@ -34,7 +34,7 @@ class Held {
 
   expire(wallMs: number): void {
     const gone = [...this.records.values()].filter((record) =>
-      isExpired(record, wallMs, keptMsOf(headOf(record), this.#get)),
+      isExpired(record, wallMs, keptMsOf(toHead(record), this.#get)),
     )
     for (const { key } of gone) this.records.delete(key)
   }

@@ -2,9 +2,9 @@ import type { IncomingMessage, ServerResponse } from 'node:http'
 import type { Socket } from 'node:net'
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import { expect, test } from 'vitest'
-import { pipelinedMax, queuedBytesMax, requestsTurnMs } from '../../../src/base/limits.ts'
+import { pipelinedMax, queuedBytesMax, requestsSliceMs } from '../../../src/base/limits.ts'
 import { forEachYielding } from '../../../src/base/pauses/yield-every.ts'
-import { takeTurns } from '../../../src/http/transport/request-scheduler.ts'
+import { createRequestScheduler } from '../../../src/http/transport/request-scheduler.ts'
 
 const requestOf = (socket: object) => ({ socket, headers: {} }) as IncomingMessage
 const response = {} as ServerResponse
@@ -16,10 +16,10 @@ function work(ms: number): void {
 
 test('requests that take long are taken up in their order, and everybody else gets a turn between them', async () => {
   const taken: IncomingMessage[] = []
-  const { onRequest: listener } = takeTurns(
+  const { onRequest: listener } = createRequestScheduler(
     (request) => {
       taken.push(request)
-      work(2 * requestsTurnMs)
+      work(2 * requestsSliceMs)
     },
     () => undefined,
   )
@@ -37,7 +37,7 @@ test('requests that take long are taken up in their order, and everybody else ge
 
 test('a request is processed when all input of its turn was read, so that its body has arrived', async () => {
   const steps: unknown[] = []
-  const { onRequest, take } = takeTurns(
+  const { onRequest, take } = createRequestScheduler(
     ({ url }) => void steps.push(url),
     () => undefined,
   )
@@ -53,10 +53,10 @@ test('a request is processed when all input of its turn was read, so that its bo
 
 test('who waits and hangs up is not answered, and who sends too much at once is cut off', async () => {
   let [taken, cuts] = [0, 0]
-  const { onRequest: listener } = takeTurns(
+  const { onRequest: listener } = createRequestScheduler(
     () => {
       taken++
-      work(2 * requestsTurnMs)
+      work(2 * requestsSliceMs)
     },
     () => cuts++,
   )
@@ -74,10 +74,10 @@ test('who waits and hangs up is not answered, and who sends too much at once is 
 
 test('while connections come in, a turn takes up one request, so that the next of them is accepted soon', async () => {
   let taken = 0
-  const { onRequest, onConnection } = takeTurns(
+  const { onRequest, onConnection } = createRequestScheduler(
     () => {
       taken++
-      work(requestsTurnMs / 2)
+      work(requestsSliceMs / 2)
       onConnection()
     },
     () => undefined,
@@ -94,14 +94,14 @@ test('while connections come in, a turn takes up one request, so that the next o
 })
 
 test('a request waits neither for a burst of others nor for the end of long work', async () => {
-  const { take } = takeTurns(
+  const { take } = createRequestScheduler(
     () => undefined,
     () => undefined,
   )
   const order: string[] = []
   const slow = (name: string) => () => {
     order.push(name)
-    work(2 * requestsTurnMs)
+    work(2 * requestsSliceMs)
   }
   take({} as Socket, slow('burst'), true)
   const longWork = forEachYielding(Array.from({ length: 30 }), slow('step'), 0)
@@ -114,11 +114,11 @@ test('a request waits neither for a burst of others nor for the end of long work
 
 test('the oldest requests are processed early when the queue exceeds its memory budget', async () => {
   const taken: number[] = []
-  const { take } = takeTurns(
+  const { take } = createRequestScheduler(
     () => undefined,
     () => undefined,
   )
-  take({} as Socket, () => work(2 * requestsTurnMs))
+  take({} as Socket, () => work(2 * requestsSliceMs))
   for (const id of [1, 2, 3, 4]) take({} as Socket, () => taken.push(id), false, queuedBytesMax / 2)
   await new Promise((resolve) => process.nextTick(resolve))
   expect(taken).toEqual([1, 2])

@@ -15,7 +15,7 @@ const defaults = readConfig([], {})
 
 const releases = new WeakMap<object, Releases>()
 
-/** The features of a testbed have no timers, so tests call `look`. */
+/** The features of a testbed have no timers, so tests call `checkRollouts`. */
 export const releasesOf = (catalog: object) => releases.get(catalog) as Releases
 
 /** Creates the features of a node without a mesh, and the services that its API shares with them. */

@@ -10,9 +10,9 @@ import { joinPath } from '../../../evaluation/model/values/well-formed.ts'
 import type { FlagStop } from '../../../evaluation/ruleset/stops.ts'
 import { isInitialized } from '../declared-environments.ts'
 import type { Finding, PendingWrite } from '../pending-write.ts'
-import { findIntent, verdictOf } from './intent.ts'
+import { findStops } from './find-stops.ts'
+import { decideVerdict, findIntent } from './intent.ts'
 import { withFormerPercentages, withoutPendingSteps } from './percentages.ts'
-import { stopsOf } from './stops-of.ts'
 
 const advice = 'To override this, turn the flag on or use apply --turn-on'
 /** Changes between two checks of the clock. */
@@ -25,7 +25,7 @@ export function* checkStops(write: PendingWrite): Iterable<Finding | undefined> 
     if (change.kind !== 'flag' || !change.after) continue
     const before = change.before as FlagDefinition | null
     const intent = findIntent(write.options, change)
-    const stopsFor = (after: object) => stopsOf(write.stops, before, after as FlagDefinition, intent)
+    const stopsFor = (after: object) => findStops(write.stops, before, after as FlagDefinition, intent)
     if (stopsFor(change.after).length === 0 && !intent.stop?.held) continue
     // An earlier check may have adjusted the definition.
     const adjust = (after: object) => applyStops(write, stopsFor(after), before, after as FlagDefinition)
@@ -47,12 +47,12 @@ function applyStops(
   after: FlagDefinition,
 ): { readonly flag: FlagDefinition; readonly warnings: readonly Warning[] } {
   const { options, nowMs } = write
-  const view = options.view.within(after.namespace)
+  const permissions = options.permissions.within(after.namespace)
   const intent = findIntent(options, after)
   const warnings = new Map<string, Warning>()
   function warn(code: Warning['code'], environment: string, name: string, stop: FlagStop, text: string): void {
     const path = environment === defaultEnvironment ? name : `${joinPath('environments', environment)}.${name}`
-    const cause = stopText(view.authors ? stop : { ...stop, by: undefined, reason: undefined })
+    const cause = stopText(permissions.authors ? stop : { ...stop, by: undefined, reason: undefined })
     warnings.set(path, { code, path, message: text.replace('CAUSE', () => cause) })
   }
 
@@ -60,12 +60,12 @@ function applyStops(
   // A key cannot change the environments that it does not see.
   const inForce = stops.filter(
     ({ isOverruled, environment }) =>
-      !isOverruled && (environment === defaultEnvironment || view.seesEnvironment(environment)),
+      !isOverruled && (environment === defaultEnvironment || permissions.seesEnvironment(environment)),
   )
   // `default` comes first, because other environments inherit the result.
   inForce.sort((a, b) => Number(b.environment === defaultEnvironment) - Number(a.environment === defaultEnvironment))
   const covered = inForce.flatMap((stop) =>
-    environmentsUnder(stop, before, after).map((name) => ({ stop, name, verdict: verdictOf(intent, stop, name) })),
+    environmentsUnder(stop, before, after).map((name) => ({ stop, name, verdict: decideVerdict(intent, stop, name) })),
   )
   for (const { stop, name, verdict } of covered) {
     if (verdict !== 'keep') continue

@@ -68,12 +68,12 @@ export function findIntent(
   }
 }
 
-export function verdictOf(intent: SwitchIntent | undefined, stop: FlagStop, environment: string): Verdict {
+export function decideVerdict(intent: SwitchIntent | undefined, stop: FlagStop, environment: string): Verdict {
   return intent?.decide?.(stop, environment) ?? (stop.held ? 'keep' : intent?.isDirect ? 'allow' : 'warn')
 }
 
 /** Returns the intent of an alert or a guard. It ends no other stop. */
-export function emergency(action: StopAction, environment: string): SwitchIntent {
+export function killSwitchIntent(action: StopAction, environment: string): SwitchIntent {
   const environments = [environment]
   return { isDirect: true, stop: { action, held: true, environments }, turnsOff: action === 'off' ? environments : [] }
 }

@@ -67,7 +67,7 @@ export function withFormerPercentages(
   let hasKept = false
   /** Returns what replaces `serve`, or undefined if it may be stored. */
   function limit(stored: Serve | undefined, serve: Serve | undefined): Serve | undefined {
-    if (!stored || !('rollout' in stored) || sameJson(sharesOf(stored), sharesOf(serve))) return undefined
+    if (!stored || !('rollout' in stored) || sameJson(pickShares(stored), pickShares(serve))) return undefined
     if (!stored.rollout.weights.every(({ variation }) => Object.hasOwn(after.variations, variation))) return undefined
     const earlier = wayBack && serve && constant(serve, wayBack.thenMs)
     if (earlier && isReduction(atTime(stored.rollout, wayBack.nowMs), earlier, next.offVariation))
@@ -97,7 +97,7 @@ function isReduction(stored: Rollout, next: Serve, offVariation: string | undefi
   const { weights } = next.rollout
   const storedWeight = (name: string) => stored.weights.find(({ variation }) => variation === name)?.weight ?? 0
   return (
-    sameJson(sharesOf({ rollout: { ...stored, weights } }), sharesOf(next)) &&
+    sameJson(pickShares({ rollout: { ...stored, weights } }), pickShares(next)) &&
     weights.every(({ variation, weight }) => variation === offVariation || weight <= storedWeight(variation))
   )
 }
@@ -116,7 +116,7 @@ function isSameRule(one: Rule, other: Rule): boolean {
 }
 
 /** Returns what decides how many users get each variation, now and later. */
-function sharesOf(serve: Serve | undefined): unknown {
+function pickShares(serve: Serve | undefined): unknown {
   if (!serve || !('rollout' in serve)) return serve
   const { weights, coverage, schedule, curve, bandit, waitingSteps, release } = serve.rollout
   return {

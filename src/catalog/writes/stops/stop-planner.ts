@@ -13,9 +13,9 @@ import { type FlagStop, type StopData, stopRegister } from '../../../evaluation/
 import type { ResourceChange } from '../../model/resource-change.ts'
 import type { WriteOptions } from '../write-options.ts'
 import { hasOwnSwitch } from './check-stops.ts'
-import { findIntent, type SwitchIntent, verdictOf } from './intent.ts'
+import { findStops } from './find-stops.ts'
+import { decideVerdict, findIntent, type SwitchIntent } from './intent.ts'
 import { withFormerPercentages } from './percentages.ts'
-import { stopsOf } from './stops-of.ts'
 
 /** What a write of a flag does to its stops. */
 export interface StopPlan extends Pick<Authorship, 'ends' | 'rewritten'> {
@@ -52,7 +52,7 @@ export function createStopPlanner({ ruleset, now, newId }: StopPlannerDeps): Pla
         .filter((stop) => !stop.held && !options.slot.isLaterStop(stopRegisterKey(stop)))
       return { ends: plain, registers: plain.map((stop) => stopRegister(stop, null)) }
     }
-    const stops = stopsOf(ruleset.stops, before, after, intent)
+    const stops = findStops(ruleset.stops, before, after, intent)
     // Flags start out off in a new environment, which does not count as a switch-off.
     const isInUse = (name: string) => intent?.isDirect || ruleset.environment(namespace, name) === name
     const requested = before ? requestedStops({ before, after, intent, nowMs }, isInUse) : []
@@ -137,6 +137,6 @@ function isEnded(stop: FlagStop, { before, after, intent, nowMs }: Write): boole
   if (stop.action === 'off') return isOn || hadEnded || !hasOwnSwitch(after, environment)
   // A further emergency changes the percentages too.
   if (intent?.stop?.held) return false
-  if (isOn && verdictOf(intent, stop, environment) === 'end') return true
+  if (isOn && decideVerdict(intent, stop, environment) === 'end') return true
   return before !== null && withFormerPercentages(before, after, environment).hasKept
 }

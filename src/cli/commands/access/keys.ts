@@ -3,7 +3,7 @@ import type { Warning } from '../../../authoring/warnings/warnings.ts'
 import { alertActions, keyRoles } from '../../../catalog/access/api-keys.ts'
 import type { ApiResponse } from '../../../schemas/responses.ts'
 import { pathOf } from '../../connection/api-client.ts'
-import { absoluteTime, parseCount, type Start, talking } from '../../connection/session.ts'
+import { absoluteTime, addConnectionOptions, parseCount, type Start } from '../../connection/session.ts'
 import { readText } from '../../input/text-file.ts'
 import { ago } from '../../output/ago.ts'
 import { formatList } from '../../output/table.ts'
@@ -28,7 +28,9 @@ interface NewKeyOptions {
 export function addKeyCommands(program: Command, start: Start): void {
   const keys = program.command('keys').description('create, list and revoke API keys (requires the admin role)')
 
-  talking(keys.command('list', { isDefault: true }).description('list the API keys, without their secrets')).action(
+  addConnectionOptions(
+    keys.command('list', { isDefault: true }).description('list the API keys, without their secrets'),
+  ).action(
     start(async ({ api, print }) => {
       const response = await api.request({ method: 'GET', path: '/keys' })
       await print(response, () => tableOf((response as { keys: readonly Key[] }).keys))
@@ -60,7 +62,7 @@ export function addKeyCommands(program: Command, start: Start): void {
       '--secret-file <path>',
       'read the secret from this file (- for stdin), for example to keep a token that your apps already use',
     )
-  talking(create).action(
+  addConnectionOptions(create).action(
     start(async ({ api, print, terminal, warn }, name: string, options: NewKeyOptions) => {
       const { role, flag, action, browser, allScopes, rateLimit, reviewed, expires } = options
       const all = browser && !allScopes ? ['default'] : undefined
@@ -96,7 +98,7 @@ export function addKeyCommands(program: Command, start: Start): void {
     .command('revoke')
     .description('revoke an API key on every node')
     .argument('<id>', 'ID from flags-mesh keys list')
-  talking(revoke).action(
+  addConnectionOptions(revoke).action(
     start(async ({ api, print }, id: string) => {
       await api.request({ method: 'DELETE', path: pathOf('keys', id) })
       await print({ revoked: id }, () => `Revoked ${id} on all nodes.\n`)

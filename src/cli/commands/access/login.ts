@@ -2,7 +2,7 @@ import type { Command } from 'commander'
 import { CommandError, RejectedError } from '../../command-error.ts'
 import { createApiClient } from '../../connection/api-client.ts'
 import { noProfile, type Profile, profilesFile, readProfiles, writeProfiles } from '../../connection/profiles.ts'
-import { type Start, talking } from '../../connection/session.ts'
+import { addConnectionOptions, type Start } from '../../connection/session.ts'
 import { openBrowser, providerOf, signIn } from '../../connection/sign-in.ts'
 import { loginKey } from '../../input/login-key.ts'
 import { formatList } from '../../output/table.ts'
@@ -67,7 +67,7 @@ export function addLoginCommands(program: Command, start: Start, env: NodeJS.Pro
     })
 
   addProfileCommands(program, env, terminal)
-  talking(program.command('open').description('open the dashboard in your browser')).action(
+  addConnectionOptions(program.command('open').description('open the dashboard in your browser')).action(
     start(async ({ api }) => {
       await api.request({ method: 'GET', path: '/health/live' })
       openBrowser(api.url)

@@ -9,7 +9,7 @@ import type { ApiResponse } from '../../../schemas/responses.ts'
 import type { ApiClient } from '../../connection/api-client.ts'
 import { warnOfUnknownEnvironment } from '../../connection/read-environments.ts'
 import { readNodeNames } from '../../connection/read-node-names.ts'
-import { absoluteTime, type Start, talking } from '../../connection/session.ts'
+import { absoluteTime, addConnectionOptions, type Start } from '../../connection/session.ts'
 import { entryDetails } from '../../output/entry-details.ts'
 import { formatLog } from '../../output/table.ts'
 import { saveAudit, verifySavedAudit } from './saved-audit.ts'
@@ -42,7 +42,7 @@ export function addAuditCommands(program: Command, start: Start): void {
     .option('--from <time>', 'start time, such as 2026-01-31T00:00:00Z')
     .option('--to <time>', 'end time')
     .option('--limit <number>', 'maximum number of entries', '100')
-  talking(audit, 'namespaces').action(
+  addConnectionOptions(audit, 'namespaces').action(
     start(async (session, options: AuditOptions) => {
       const { api, namespace, print, warn, terminal } = session
       // Only the option selects an environment. Scripts that set FLAGS_ENVIRONMENT have always received all changes.
@@ -64,13 +64,13 @@ export function addAuditCommands(program: Command, start: Start): void {
     .command('export')
     .argument('<file>', 'output file, in JSON Lines format')
     .description('save the whole audit log so that it can be verified later; requires an admin key')
-  talking(save).action(start(saveAudit))
+  addConnectionOptions(save).action(start(saveAudit))
 
   const verify = audit
     .command('verify')
     .argument('[files...]', 'consecutive saved logs (default: the log on every live node)')
     .description('check the audit log for tampering and gaps, and exit with code 1 if there are any')
-  talking(verify).action(
+  addConnectionOptions(verify).action(
     start((session, files: readonly string[]) =>
       files.length > 0 ? verifySavedAudit(session, files) : verifyAudit(session),
     ),

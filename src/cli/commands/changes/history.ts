@@ -6,7 +6,7 @@ import type { ApiResponse } from '../../../schemas/responses.ts'
 import { RejectedError } from '../../command-error.ts'
 import { pathOf } from '../../connection/api-client.ts'
 import { readNodeNames } from '../../connection/read-node-names.ts'
-import { reasonOption, type Session, type Start, talking } from '../../connection/session.ts'
+import { addConnectionOptions, reasonOption, type Session, type Start } from '../../connection/session.ts'
 import { entryDetails } from '../../output/entry-details.ts'
 import { remarksOf } from '../../output/remarks.ts'
 import { formatLog } from '../../output/table.ts'
@@ -18,7 +18,7 @@ export function addHistoryCommands(program: Command, start: Start): void {
     .command('history')
     .argument('<key>', 'flag key')
     .description("list a flag's versions, newest first")
-  talking(history, 'namespace').action(
+  addConnectionOptions(history, 'namespace').action(
     start(async (session, key: string) => {
       const { answer, versions, table } = await historyOf(session, key)
       const earlier = [] as object[]
@@ -45,7 +45,7 @@ export function addHistoryCommands(program: Command, start: Start): void {
     .argument('<version>', 'a version from flags-mesh history')
     .description('restore an earlier version of a flag')
     .addOption(reasonOption())
-  talking(rollback, 'namespace').action(
+  addConnectionOptions(rollback, 'namespace').action(
     start(async ({ api, namespace, print }, key: string, version: string, { reason }: { reason?: string }) => {
       const path = pathOf('flags', key, 'rollback')
       const body = JSON.stringify({ version, reason })

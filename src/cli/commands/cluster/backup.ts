@@ -4,7 +4,7 @@ import { yieldEvery } from '../../../base/pauses/yield-every.ts'
 import { UsageError } from '../../../config/option-parser.ts'
 import { supersedes, verifyBackup } from '../../../storage/backup.ts'
 import { CommandError } from '../../command-error.ts'
-import { type Start, talking } from '../../connection/session.ts'
+import { addConnectionOptions, type Start } from '../../connection/session.ts'
 import { replaceFile } from '../../output/replace-file.ts'
 
 /** `backup FILE`. */
@@ -13,7 +13,7 @@ export function addBackupCommand(program: Command, start: Start): void {
     .command('backup')
     .argument('<file>', 'output file, which only its owner can read')
     .description('save all flags, keys, people, settings and history, for restore-backup or serve --restore')
-  talking(command).action(
+  addConnectionOptions(command).action(
     start(async ({ api, print, terminal, warn }, file: string) => {
       if (file === '-') throw new UsageError('A backup is binary. Name a file, or /dev/stdout for a pipe.')
       const { body, headers } = await api.open({ method: 'GET', path: '/backup' })

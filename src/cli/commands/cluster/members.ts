@@ -2,7 +2,7 @@ import type { Command } from 'commander'
 import { groupByRegion, roundTripText } from '../../../base/regions.ts'
 import type { ApiResponse } from '../../../schemas/responses.ts'
 import { pathOf } from '../../connection/api-client.ts'
-import { type Start, talking } from '../../connection/session.ts'
+import { addConnectionOptions, type Start } from '../../connection/session.ts'
 import { ago, clockOffset } from '../../output/ago.ts'
 import { formatTable } from '../../output/table.ts'
 
@@ -10,7 +10,7 @@ type MeshResponse = ApiResponse<'mesh'>
 
 /** `members` and `forget`. */
 export function addMemberCommands(program: Command, start: Start): void {
-  talking(program.command('members').description('list the nodes in the cluster')).action(
+  addConnectionOptions(program.command('members').description('list the nodes in the cluster')).action(
     start(async ({ api, print }) => {
       const mesh = (await api.request({ method: 'GET', path: '/mesh' })) as MeshResponse
       await print(mesh, () => `${tableOf(mesh)}${(mesh.hints ?? []).map((hint) => `\n${hint}\n`).join('')}`)
@@ -21,7 +21,7 @@ export function addMemberCommands(program: Command, start: Start): void {
     .command('forget')
     .description('remove a dead node from the member list (it rejoins if you start it again)')
     .argument('<node>', 'ID, name or address from flags-mesh members')
-  talking(forget).action(
+  addConnectionOptions(forget).action(
     start(async ({ api, print }, node: string) => {
       const { members } = (await api.request({ method: 'GET', path: '/mesh' })) as MeshResponse
       const named = members.filter(({ id, name, address }) => [id, name, address].includes(node))

@@ -9,7 +9,7 @@ import type { RestoreReport } from '../../../schemas/restore.ts'
 import { verifyBackup } from '../../../storage/backup.ts'
 import { CommandError, RejectedError } from '../../command-error.ts'
 import type { ApiClient } from '../../connection/api-client.ts'
-import { type Start, talking } from '../../connection/session.ts'
+import { addConnectionOptions, type Start } from '../../connection/session.ts'
 import { startProgress } from '../../output/progress.ts'
 import type { Terminal } from '../../output/terminal.ts'
 
@@ -24,7 +24,7 @@ export function addRestoreBackupCommand(program: Command, start: Start): void {
     .argument('<file>', 'a file from flags-mesh backup')
     .description('restore a backup into a running, empty cluster')
     .option('--clone', 'leave out the webhooks, for a drill or a staging copy')
-  talking(command).action(
+  addConnectionOptions(command).action(
     start(async ({ api, print, terminal }, file: string, { clone }: { readonly clone?: boolean }) => {
       // The node checks it too, but only after the upload.
       await yieldEvery(verifyBackup(file))

@@ -2,7 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 import type { Command } from 'commander'
 import type { ApiResponse } from '../../../schemas/responses.ts'
 import { CommandError } from '../../command-error.ts'
-import { type Session, type Start, talking } from '../../connection/session.ts'
+import { addConnectionOptions, type Session, type Start } from '../../connection/session.ts'
 import { formatTable } from '../../output/table.ts'
 
 type Member = MeshResponse['members'][number]
@@ -27,7 +27,7 @@ export function addTopCommand(program: Command, start: Start): void {
     .command('top')
     .description("show each node's load and state")
     .option('--once', 'print once and exit')
-  talking(command).action(
+  addConnectionOptions(command).action(
     start(async (session, { once }: { once?: boolean }) => {
       const goesOn = !once && session.terminal.watched
       let before = await sampleAll(session)

@@ -1,7 +1,7 @@
 import { type Command, InvalidArgumentError, Option } from 'commander'
 import { lacksSegmentsError } from '../../../formats/export-marks.ts'
 import { CommandError, RejectedError } from '../../command-error.ts'
-import { parseCount, reasonOption, type Session, type Start, talking } from '../../connection/session.ts'
+import { addConnectionOptions, parseCount, reasonOption, type Session, type Start } from '../../connection/session.ts'
 import { confirmed } from '../../input/confirm.ts'
 import { type DefinitionFiles, readDefinitions } from '../../input/definition-files.ts'
 import { useStoredForms } from '../../input/stored-forms.ts'
@@ -22,7 +22,7 @@ interface ApplyOptions {
 /** `diff` and `apply`. `apply` writes exactly the plan that it showed, or nothing. */
 export function addApplyCommands(program: Command, start: Start): void {
   const reading = (name: string, description: string) =>
-    talking(program.command(name).description(description), 'namespace')
+    addConnectionOptions(program.command(name).description(description), 'namespace')
       .requiredOption('-f, --file <path>', 'a JSON or YAML file, a directory of them, or - for stdin')
       .addOption(
         new Option('--three-way', 'write only what changed in the files since the last three-way apply').conflicts(

@@ -1,6 +1,6 @@
 import type { Command } from 'commander'
 import { withMarks } from '../../../formats/export-marks.ts'
-import { type Start, talking, yamlOf } from '../../connection/session.ts'
+import { addConnectionOptions, type Start, yamlOf } from '../../connection/session.ts'
 import { replaceFile } from '../../output/replace-file.ts'
 
 interface RulesetDocument {
@@ -20,7 +20,7 @@ export function addExportCommand(program: Command, start: Start): void {
     .argument('[file]', 'output file, in YAML if its name ends in .yaml (default: stdout)')
     .description('export all flags and segments to a file that import and apply can read')
   command.option('--at <time>', 'export the state at an earlier time, such as 2027-01-31T14:00:00Z')
-  talking(command, 'namespaces').action(
+  addConnectionOptions(command, 'namespaces').action(
     start(async ({ api, namespace, print, terminal }, file: string | undefined, { output, at }: ExportOptions) => {
       const query = { namespace, at }
       const document = (await api.request({ method: 'GET', path: '/export', query })) as RulesetDocument

@@ -8,7 +8,7 @@ import { parseDefinition } from '../../../evaluation/model/values/whole-numbers.
 import { findCut, lacksSegments, lacksSegmentsError, lacksSegmentsWarning } from '../../../formats/export-marks.ts'
 import { CommandError, RejectedError } from '../../command-error.ts'
 import { readDeclaredEnvironments } from '../../connection/read-environments.ts'
-import { reasonOption, type Session, type Start, talking } from '../../connection/session.ts'
+import { addConnectionOptions, reasonOption, type Session, type Start } from '../../connection/session.ts'
 import type { Document, ImportSource } from '../../connection/vendor-server.ts'
 import { asker, confirmed } from '../../input/confirm.ts'
 import { parseText } from '../../input/definition-files.ts'
@@ -85,7 +85,7 @@ export function addImportCommand(
     .option('--skip-invalid', 'skip invalid flags and segments, and list them')
     .option('--yes', 'skip the confirmation before deleting flags')
     .addOption(reasonOption())
-  talking(command, 'namespace').action(
+  addConnectionOptions(command, 'namespace').action(
     start(async (session, file: string | undefined, given: ImportOptions) => {
       const source = sourceOf(file, given, sources)
       const document = source

@@ -8,7 +8,7 @@ import type { Flag } from '../../../evaluation/model/model.ts'
 import { CommandError, RejectedError } from '../../command-error.ts'
 import { pathOf } from '../../connection/api-client.ts'
 import { readPages } from '../../connection/read-pages.ts'
-import { reasonOption, type Session, type Start, talking } from '../../connection/session.ts'
+import { addConnectionOptions, reasonOption, type Session, type Start } from '../../connection/session.ts'
 import { describeReport, needsApproval } from '../../output/import-report.ts'
 import { warningLines, warningsOf } from '../../output/warnings-of.ts'
 
@@ -41,7 +41,7 @@ function addCopyCommand(program: Command, start: Start): void {
     .requiredOption('--to <environment>', 'target environment')
     .option('--dry-run', 'show the changes without writing them')
     .addOption(reasonOption())
-  talking(copy, 'namespace', 'environment').action(
+  addConnectionOptions(copy, 'namespace', 'environment').action(
     start(async (session, keys: readonly string[], options: CopyOptions & { readonly to: string }) =>
       copySettings(session, keys, { ...options, from: session.environment ?? defaultEnvironment }),
     ),
@@ -57,7 +57,7 @@ export function addBulkCommands(program: Command, start: Start): void {
     .argument('<key>', 'flag key')
     .description('restore a deleted flag')
     .addOption(reasonOption())
-  talking(restore, 'namespace').action(
+  addConnectionOptions(restore, 'namespace').action(
     start(async (session, key: string, { reason }: Reasoned) => {
       const query = { namespace: session.namespace ?? 'default', key, limit: '1' }
       const found = await session.api.request({ method: 'GET', path: '/audit', query })
@@ -75,7 +75,7 @@ export function addBulkCommands(program: Command, start: Start): void {
     .description('undo a change, or a whole import, and keep later changes')
     .option('--dry-run', 'show the effect without changing anything')
     .addOption(reasonOption())
-  talking(undone, 'namespaces').action(
+  addConnectionOptions(undone, 'namespaces').action(
     start(async (session, version: string, { dryRun, reason }: Reasoned & { readonly dryRun?: boolean }) => {
       const report = await undo(session, { version, dryRun, reason }).catch((error) =>
         explainKey(error, session, version),

@@ -17,7 +17,13 @@ import { typeOfValues } from '../../../evaluation/model/values/typed-values.ts'
 import { CommandError, RejectedError } from '../../command-error.ts'
 import { pathOf } from '../../connection/api-client.ts'
 import { flagsNamed } from '../../connection/read-pages.ts'
-import { formerYesOption, parseLater, reasonOption, type Start, talking } from '../../connection/session.ts'
+import {
+  addConnectionOptions,
+  formerYesOption,
+  parseLater,
+  reasonOption,
+  type Start,
+} from '../../connection/session.ts'
 import { multipleValues, splitSetting, variationValue, type Warn } from '../../input/patch-from.ts'
 import { endedSchedule, placeOf, timeOf } from '../../output/change-text.ts'
 import { warningsOf } from '../../output/warnings-of.ts'
@@ -68,7 +74,7 @@ export function addRolloutCommand(program: Command, start: Start): void {
       'let existing users keep their variation, based on a date attribute or on "assigned" (the default)',
     )
     .addOption(reasonOption())
-  talking(rollout, 'namespace', 'environment').action(
+  addConnectionOptions(rollout, 'namespace', 'environment').action(
     start(async (session, key: string, parts: readonly string[], options: RolloutOptions) => {
       const { variation, algorithm, by, at, reason } = options
       const { api, namespace, environment, print } = session
@@ -171,7 +177,7 @@ export function addCreateCommand(program: Command, start: Start): void {
     .option('--on', 'enable the flag')
     .addOption(formerYesOption())
     .addOption(reasonOption())
-  talking(create, 'namespace').action(
+  addConnectionOptions(create, 'namespace').action(
     start(async (session, key: string, { on, reason, tag, variation, ...rest }: CreateOptions) => {
       const { api, namespace, print, warn } = session
       const named = variation && [...new Map(variationsIn(variation, warn))]

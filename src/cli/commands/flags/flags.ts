@@ -4,7 +4,7 @@ import type { Flag } from '../../../evaluation/model/model.ts'
 import { pathOf } from '../../connection/api-client.ts'
 import { readPages } from '../../connection/read-pages.ts'
 import { readHeldStops, reportStops } from '../../connection/read-stops.ts'
-import { reasonOption, type Start, scopeOptions, talking, yamlOf } from '../../connection/session.ts'
+import { addConnectionOptions, reasonOption, type Start, scopeOptions, yamlOf } from '../../connection/session.ts'
 import { confirmed } from '../../input/confirm.ts'
 import { ago } from '../../output/ago.ts'
 import { describeState } from '../../output/flag-state.ts'
@@ -36,7 +36,7 @@ export function addFlagCommands(program: Command, start: Start): void {
         'list the flags that flagd, goff, launchdarkly or unleash SDKs cannot use, and why',
       ).conflicts(['prefix', 'tag']),
     )
-  talking(list, 'namespace', 'environments').action(
+  addConnectionOptions(list, 'namespace', 'environments').action(
     start(async (session, { prefix, tag, for: format }: ListOptions) => {
       const { api, namespace, environment, print, warn, terminal } = session
       if (format !== undefined) {
@@ -59,7 +59,7 @@ export function addFlagCommands(program: Command, start: Start): void {
   )
 
   const get = program.command('get').argument('<key>', 'flag key').description("show a flag's full definition")
-  talking(get, 'namespace', 'environment').action(
+  addConnectionOptions(get, 'namespace', 'environment').action(
     start(async (session, key: string) => {
       const { api, namespace, environment, print } = session
       const path = pathOf('flags', key)
@@ -76,7 +76,7 @@ export function addFlagCommands(program: Command, start: Start): void {
     .description('delete flags; restore brings them back')
     .addOption(reasonOption())
     .option('--yes', 'skip the confirmation')
-  talking(remove, 'namespace').action(
+  addConnectionOptions(remove, 'namespace').action(
     start(async (session, keys: readonly string[], { reason, yes }: { reason?: string; yes?: boolean }) => {
       const { api, namespace, print, terminal } = session
       const [key = '', ...others] = keys

@@ -8,7 +8,7 @@ import { weekdays } from '../../../evaluation/model/names.ts'
 import { CommandError } from '../../command-error.ts'
 import { pathOf } from '../../connection/api-client.ts'
 import { editFlag } from '../../connection/edit-flags.ts'
-import { reasonOption, type Start, talking } from '../../connection/session.ts'
+import { addConnectionOptions, reasonOption, type Start } from '../../connection/session.ts'
 import { warningsOf } from '../../output/warnings-of.ts'
 
 interface HoursOptions {
@@ -29,7 +29,7 @@ export function addHoursCommand(program: Command, start: Start): void {
     .option('--time-zone <name>', 'such as Europe/Berlin (default: UTC)')
     .option('--always', 'remove the hours')
     .addOption(reasonOption())
-  talking(hours, 'namespace', 'environment').action(
+  addConnectionOptions(hours, 'namespace', 'environment').action(
     start(async (session, named: string, time: string | undefined, options: HoursOptions) => {
       const { days, timeZone, always, reason } = options
       if (!time && !days && !always) throw new UsageError('Set hours such as 09:00-17:00, --days or --always.')

@@ -6,7 +6,7 @@ import { definitionRegisterSchema } from '../../../evaluation/model/schema.ts'
 import { parseTimeout, printReceipt } from '../../await-receipt.ts'
 import { pathOf } from '../../connection/api-client.ts'
 import { editFlags } from '../../connection/edit-flags.ts'
-import { reasonOption, type Session, type Start, talking } from '../../connection/session.ts'
+import { addConnectionOptions, reasonOption, type Session, type Start } from '../../connection/session.ts'
 import { patchFrom } from '../../input/patch-from.ts'
 import { placeOf, timeOf } from '../../output/change-text.ts'
 import { renamedDependents } from '../../output/renamed-dependents.ts'
@@ -46,7 +46,7 @@ export function addPatchCommands(program: Command, start: Start): void {
     .argument('<key>', 'flag key, optionally followed by more keys')
     .argument('<settings...>', 'like owner=payments or offVariation=off; owner= removes it')
     .usage('[options] <keys...> <settings...>')
-  talking(set, 'namespace', 'environment').action(
+  addConnectionOptions(set, 'namespace', 'environment').action(
     start(async (session, key: string, others: readonly string[], { environment, ...options }: EditOptions) => {
       // Keys never contain `=`.
       const count = Math.max(
@@ -75,7 +75,7 @@ export function addPatchCommands(program: Command, start: Start): void {
     .argument('<keys...>', 'flag keys')
     .option('--add <names...>', 'add tags')
     .option('--remove <names...>', 'remove tags')
-  talking(tag, 'namespace').action(
+  addConnectionOptions(tag, 'namespace').action(
     start(async (session, keys: readonly string[], { add = [], remove = [], ...options }: TagOptions) => {
       const added = add.flatMap(parseList)
       const removed = remove.flatMap(parseList)

@@ -1,7 +1,7 @@
 import type { Command } from 'commander'
 import type { Renamed } from '../../../schemas/renamed.ts'
 import { pathOf } from '../../connection/api-client.ts'
-import { reasonOption, type Start, scopeOptions, talking } from '../../connection/session.ts'
+import { addConnectionOptions, reasonOption, type Start, scopeOptions } from '../../connection/session.ts'
 
 /** `rename`. */
 export function addRenameCommand(program: Command, start: Start): void {
@@ -11,7 +11,7 @@ export function addRenameCommand(program: Command, start: Start): void {
     .argument('<new>', 'new key')
     .description('rename a flag; users keep their variation, and the old key works as an alias until you delete it')
     .addOption(reasonOption())
-  talking(command, 'namespace').action(
+  addConnectionOptions(command, 'namespace').action(
     start(async (session, old: string, to: string, { reason }: { readonly reason?: string }) => {
       const { api, print, namespace } = session
       const request = {

@@ -6,7 +6,14 @@ import { sameJson } from '../../../evaluation/model/values/same-json.ts'
 import { CommandError } from '../../command-error.ts'
 import { pathOf } from '../../connection/api-client.ts'
 import { editFlag } from '../../connection/edit-flags.ts'
-import { reasonOption, type Session, type Start, scopeOptions, talking, yamlOf } from '../../connection/session.ts'
+import {
+  addConnectionOptions,
+  reasonOption,
+  type Session,
+  type Start,
+  scopeOptions,
+  yamlOf,
+} from '../../connection/session.ts'
 import { conditionMistakes, conditionOf } from '../../input/parse-condition.ts'
 import { warningsOf } from '../../output/warnings-of.ts'
 import { onlyOption, patchOthers } from './only-option.ts'
@@ -35,7 +42,11 @@ Example: release to your staff first
 export function addRuleCommands(program: Command, start: Start): void {
   const rule = program.command('rule').description('show and change targeting rules')
   const about = (name: string, description: string) =>
-    talking(rule.command(name).argument('<flag>', 'flag key').description(description), 'namespace', 'environment')
+    addConnectionOptions(
+      rule.command(name).argument('<flag>', 'flag key').description(description),
+      'namespace',
+      'environment',
+    )
 
   about('list', "list a flag's rules in order").action(
     start(async (session, key: string) => {

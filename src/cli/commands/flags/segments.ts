@@ -4,7 +4,14 @@ import { UsageError } from '../../../config/option-parser.ts'
 import { RejectedError } from '../../command-error.ts'
 import { type ApiClient, pathOf } from '../../connection/api-client.ts'
 import { readPages } from '../../connection/read-pages.ts'
-import { reasonOption, type Session, type Start, scopeOptions, talking, yamlOf } from '../../connection/session.ts'
+import {
+  addConnectionOptions,
+  reasonOption,
+  type Session,
+  type Start,
+  scopeOptions,
+  yamlOf,
+} from '../../connection/session.ts'
 import { conditionOf } from '../../input/parse-condition.ts'
 import { readText } from '../../input/text-file.ts'
 import { type FoundUsers, usersIn } from '../../input/users-in.ts'
@@ -39,7 +46,7 @@ export function addSegmentCommands(program: Command, start: Start): void {
     .command('list', { isDefault: true })
     .argument('[key]', "show this segment's full definition")
     .description('list the segments')
-  talking(list, 'namespace').action(
+  addConnectionOptions(list, 'namespace').action(
     start(async (session, key: string | undefined) => {
       if (key !== undefined) return show(session, await readSegment(session, key))
       if (segments.args[0] === 'list' && (await showNamesake(session, 'list'))) return
@@ -51,7 +58,7 @@ export function addSegmentCommands(program: Command, start: Start): void {
   addSetCommand(segments.command('set').usage('[options] <key>').argument('[key]', keyText), start)
   addSetCommand(program.command('segment').argument('<key>', keyText), start)
   const help = segments.command('help').argument('[command]').description('display help for command')
-  talking(help, 'namespace').action(
+  addConnectionOptions(help, 'namespace').action(
     start(async (session, name: string | undefined) => {
       if (name === undefined && (await showNamesake(session, 'help'))) return
       session.terminal.out((segments.commands.find((command) => command.name() === name) ?? segments).helpInformation())
@@ -90,7 +97,7 @@ function addSetCommand(command: Command, start: Start): void {
     .option('--remove <users...>', 'remove users')
     .option('--delete', 'delete the segment; undo brings it back')
     .addOption(reasonOption())
-  talking(command, 'namespace').action(
+  addConnectionOptions(command, 'namespace').action(
     start(async (session, key: string | undefined, options: SegmentOptions) => {
       const { api, namespace, print, warn } = session
       const { users: file, add, remove, by, reason, column } = options

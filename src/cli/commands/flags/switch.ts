@@ -6,7 +6,13 @@ import { stopText } from '../../../evaluation/model/stop.ts'
 import { editFlags } from '../../connection/edit-flags.ts'
 import { followRenames } from '../../connection/follow-renames.ts'
 import { readHeldStops } from '../../connection/read-stops.ts'
-import { formerYesOption, parseLater, type Session, type Start, talking } from '../../connection/session.ts'
+import {
+  addConnectionOptions,
+  formerYesOption,
+  parseLater,
+  type Session,
+  type Start,
+} from '../../connection/session.ts'
 import { utcTime } from '../../output/ago.ts'
 import { endedSchedule } from '../../output/change-text.ts'
 import { type EditOptions, editing, patch } from './patch.ts'
@@ -29,7 +35,7 @@ export function addSwitchCommands(program: Command, start: Start): void {
       .option('--at <time>', `turn them ${name} at this time, such as 2027-01-31T10:00:00Z or +2h`, parseLater)
     const hold = 'kill switch: also stop rollouts, and keep the flags off through apply, imports, rollbacks and undo'
     if (!enabled) command.addOption(new Option('--hold', hold).conflicts('at'))
-    talking(command, 'namespace', 'environment').action(
+    addConnectionOptions(command, 'namespace', 'environment').action(
       start(async (session, named: readonly string[], options: SwitchOptions) => {
         const { at } = options
         if (at === undefined) {

@@ -6,7 +6,7 @@ import type { Flag } from '../../../evaluation/model/model.ts'
 import { CommandError } from '../../command-error.ts'
 import { pathOf } from '../../connection/api-client.ts'
 import { editFlag } from '../../connection/edit-flags.ts'
-import { reasonOption, type Start, scopeOptions, talking } from '../../connection/session.ts'
+import { addConnectionOptions, reasonOption, type Start, scopeOptions } from '../../connection/session.ts'
 import { placeOf } from '../../output/change-text.ts'
 import { warningsOf } from '../../output/warnings-of.ts'
 import { onlyOption, patchOthers } from './only-option.ts'
@@ -31,7 +31,7 @@ export function addTargetCommand(program: Command, start: Start): void {
     .option('--remove', 'stop targeting them, so that the rules apply again')
     .option('--by <attribute>', 'identify them by another attribute', 'targetingKey')
     .addOption(reasonOption())
-  talking(command, 'namespace', 'environment').action(
+  addConnectionOptions(command, 'namespace', 'environment').action(
     start(
       async (session, given: string, named: readonly string[], { serve, only, remove, by, reason }: TargetOptions) => {
         if ((serve === undefined) === (remove === undefined)) throw new UsageError('Set --serve or --remove.')

@@ -1,7 +1,7 @@
 import type { Command } from 'commander'
 import { patchIn } from '../../../evaluation/model/effective-settings.ts'
 import { warnOfImpliedDefault } from '../../connection/read-environments.ts'
-import { type Start, talking } from '../../connection/session.ts'
+import { addConnectionOptions, type Start } from '../../connection/session.ts'
 import { readContexts } from '../../input/contexts.ts'
 import { patchFrom } from '../../input/patch-from.ts'
 import { formatTable } from '../../output/table.ts'
@@ -32,7 +32,7 @@ export function addWhatIfCommand(program: Command, start: Start): void {
     .argument('<settings...>', 'the changes, such as offVariation=on')
     .requiredOption('--contexts <file>', 'JSON or JSON Lines file of contexts, or - for stdin')
     .description('preview which users would get a different variation after a change')
-  talking(command, 'namespace', 'environment').action(
+  addConnectionOptions(command, 'namespace', 'environment').action(
     start(async (session, key: string, settings: readonly string[], { contexts: file }: { contexts: string }) => {
       const { api, namespace, environment, print } = session
       const settled = patchFrom(settings, await typeOfChanged(session, key, settings), session.warn)

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs'
 import type { Command } from 'commander'
 import { CommandError } from '../../../cli/command-error.ts'
-import { type Start, talking } from '../../../cli/connection/session.ts'
+import { addConnectionOptions, type Start } from '../../../cli/connection/session.ts'
 import { replaceFile } from '../../../cli/output/replace-file.ts'
 import type { FlagDefinition } from '../../../evaluation/model/model.ts'
 import { hasTag } from '../../../evaluation/model/tags.ts'
@@ -22,7 +22,7 @@ export function addTypesCommand(program: Command, start: Start): void {
     .option('--prefix <text>', 'only flags whose keys have this prefix')
     .option('--tag <name>', 'only flags with this tag')
     .option('--check', 'only check; exit code 1 if the file is outdated')
-  talking(command, 'namespace').action(
+  addConnectionOptions(command, 'namespace').action(
     start(
       async ({ api, namespace, print, terminal }, file: string, { check = false, prefix = '', tag }: TypesOptions) => {
         const response = await api.request({ method: 'GET', path: '/ruleset', query: { namespace, prefix, tag } })

@@ -3,7 +3,13 @@ import { parseList } from '../../../base/text/list-text.ts'
 import { CommandError, RejectedError } from '../../../cli/command-error.ts'
 import { pathOf } from '../../../cli/connection/api-client.ts'
 import { editFlag } from '../../../cli/connection/edit-flags.ts'
-import { reasonOption, type Session, type Start, scopeOptions, talking } from '../../../cli/connection/session.ts'
+import {
+  addConnectionOptions,
+  reasonOption,
+  type Session,
+  type Start,
+  scopeOptions,
+} from '../../../cli/connection/session.ts'
 import { formatTable } from '../../../cli/output/table.ts'
 import { UsageError } from '../../../config/option-parser.ts'
 import type { Experiment, Flag } from '../../../evaluation/model/model.ts'
@@ -28,7 +34,7 @@ export function addExperimentCommand(program: Command, start: Start): void {
     .option('--control <variation>', 'compare with this variation (default: the off variation)')
     .option('--end', 'end the experiment')
     .addOption(reasonOption())
-  talking(experiment, 'namespace', 'environment').action(
+  addConnectionOptions(experiment, 'namespace', 'environment').action(
     start(async (session, key: string, options: ExperimentOptions) => {
       const { event, control, end } = options
       if (end && (event ?? control) !== undefined)

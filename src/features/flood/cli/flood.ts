@@ -1,7 +1,7 @@
 import { availableParallelism } from 'node:os'
 import { type Command, Option } from 'commander'
 import { CommandError } from '../../../cli/command-error.ts'
-import { type Session, type Start, talking } from '../../../cli/connection/session.ts'
+import { addConnectionOptions, type Session, type Start } from '../../../cli/connection/session.ts'
 import { readContexts } from '../../../cli/input/contexts.ts'
 import { replaceFile } from '../../../cli/output/replace-file.ts'
 import { readConfig } from '../../../config/config.ts'
@@ -41,7 +41,7 @@ export function addFloodCommand(program: Command, start: Start, env: NodeJS.Proc
     .option('--connections <number>', 'total connections across all nodes', positive, 64)
     .option('--threads <number>', 'sending threads', positive, Math.max(1, availableParallelism() - 1))
     .option('--report <file>', 'write an HTML page with charts')
-  talking(command, 'namespace', 'environment').action(
+  addConnectionOptions(command, 'namespace', 'environment').action(
     start(async (session, options: FloodOptions) => {
       const { rate = null, seconds, connections, threads, report } = options
       const known = options.discover ? await discover(env) : options.seeds

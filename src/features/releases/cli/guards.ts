@@ -7,7 +7,13 @@ import { pathOf } from '../../../cli/connection/api-client.ts'
 import { editFlag } from '../../../cli/connection/edit-flags.ts'
 import { readAvailable } from '../../../cli/connection/read-optional.ts'
 import { readHeldStops, reportStops } from '../../../cli/connection/read-stops.ts'
-import { reasonOption, type Session, type Start, scopeOptions, talking } from '../../../cli/connection/session.ts'
+import {
+  addConnectionOptions,
+  reasonOption,
+  type Session,
+  type Start,
+  scopeOptions,
+} from '../../../cli/connection/session.ts'
 import { formatTable } from '../../../cli/output/table.ts'
 import { warningsOf } from '../../../cli/output/warnings-of.ts'
 import { UsageError } from '../../../config/option-parser.ts'
@@ -39,7 +45,7 @@ export function addGuardCommands(program: Command, start: Start): void {
     .command('guards')
     .description("show what a rollout's guards have seen, or add or remove a guard")
     .argument('<key>', 'flag key')
-  talking(guards, 'namespace', 'environment').action(start(showGuards))
+  addConnectionOptions(guards, 'namespace', 'environment').action(start(showGuards))
 
   const changing = (name: string, description: string, change: typeof addGuard) => {
     const command = guards
@@ -49,7 +55,7 @@ export function addGuardCommands(program: Command, start: Start): void {
       .argument('[key]', 'flag key')
       .option('--event <name>', 'an event that services report, such as error')
       .addOption(reasonOption())
-    return talking(command, 'namespace', 'environment').action(
+    return addConnectionOptions(command, 'namespace', 'environment').action(
       start(async (session, key: string | undefined, options: ChangeOptions) => {
         const { event } = options
         // A flag can have the name of the subcommand.

@@ -11,7 +11,13 @@ import { followRename } from '../../../cli/connection/follow-renames.ts'
 import { environmentNames } from '../../../cli/connection/read-environments.ts'
 import { readAvailable } from '../../../cli/connection/read-optional.ts'
 import { requireHeldStops, stopSentence } from '../../../cli/connection/read-stops.ts'
-import { reasonOption, type Session, type Start, scopeOptions, talking } from '../../../cli/connection/session.ts'
+import {
+  addConnectionOptions,
+  reasonOption,
+  type Session,
+  type Start,
+  scopeOptions,
+} from '../../../cli/connection/session.ts'
 import { confirmed } from '../../../cli/input/confirm.ts'
 import { utcTime } from '../../../cli/output/ago.ts'
 import { formatPlan } from '../../../cli/output/plan.ts'
@@ -88,7 +94,7 @@ export function addReleaseCommand(program: Command, start: Start): void {
     .option('--dry-run', 'show the plan without starting it')
     .option('--yes', 'skip the confirmation')
     .addOption(reasonOption())
-  talking(release.addHelpText('after', example), 'namespace', 'environment').action(start(runRelease))
+  addConnectionOptions(release.addHelpText('after', example), 'namespace', 'environment').action(start(runRelease))
 }
 
 async function runRelease(session: Session, named: string, options: ReleaseOptions): Promise<void> {

@@ -5,7 +5,7 @@ import { environmentNames, warnOfUnknownEnvironment } from '../../../cli/connect
 import { readAvailable } from '../../../cli/connection/read-optional.ts'
 import { readPages } from '../../../cli/connection/read-pages.ts'
 import { requireHeldStops, resumeAdvice, stopSentence } from '../../../cli/connection/read-stops.ts'
-import { type Session, type Start, scopeOptions, talking } from '../../../cli/connection/session.ts'
+import { addConnectionOptions, type Session, type Start, scopeOptions } from '../../../cli/connection/session.ts'
 import { utcTime } from '../../../cli/output/ago.ts'
 import { formatTable } from '../../../cli/output/table.ts'
 import type { Flag, Weight } from '../../../evaluation/model/model.ts'
@@ -35,7 +35,7 @@ export function addRolloutsCommand(program: Command, start: Start): void {
     .command('rollouts')
     .alias('releases')
     .description("show each release's percentage, next step and guards, stopped releases first")
-  talking(rollouts, 'namespace', 'environments').action(
+  addConnectionOptions(rollouts, 'namespace', 'environments').action(
     start(async (session) => {
       const { api, namespace, environment, print } = session
       const all = await readPages<Flag>(api, 'flags', { namespace })

@@ -1,7 +1,7 @@
 import type { Command } from 'commander'
 import { shellWord } from '../../../base/text/shell-word.ts'
 import { CommandError } from '../../../cli/command-error.ts'
-import { type Start, scopeOptions, talking } from '../../../cli/connection/session.ts'
+import { addConnectionOptions, type Start, scopeOptions } from '../../../cli/connection/session.ts'
 import { lastEvaluated } from '../../../cli/output/ago.ts'
 import { formatTable } from '../../../cli/output/table.ts'
 import type { ListedFlag } from '../model/list-stale.ts'
@@ -28,7 +28,7 @@ export function addStaleCommand(program: Command, start: Start): void {
     .option('--days <number>', 'how many days a flag must go without evaluations', '30')
     .option('--source <folders...>', 'list the lines of source code that contain the flag')
     .option('--fail', 'exit with code 1 if there are stale flags')
-  talking(command, 'namespaces').action(
+  addConnectionOptions(command, 'namespaces').action(
     start(async ({ api, namespace, print }, { days, source, fail }: StaleOptions) => {
       const stale = (await api.request({
         method: 'GET',

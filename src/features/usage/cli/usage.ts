@@ -1,7 +1,7 @@
 import type { Command } from 'commander'
 import { printable } from '../../../base/text/printable.ts'
 import { pathOf } from '../../../cli/connection/api-client.ts'
-import { parseCount, type Start, talking } from '../../../cli/connection/session.ts'
+import { addConnectionOptions, parseCount, type Start } from '../../../cli/connection/session.ts'
 import { lastEvaluated } from '../../../cli/output/ago.ts'
 import { formatTable } from '../../../cli/output/table.ts'
 import { UsageError } from '../../../config/option-parser.ts'
@@ -17,7 +17,7 @@ export function addUsageCommand(program: Command, start: Start): void {
     .description('show how often a flag was evaluated, with which results and by which services')
     .argument('<key>', 'flag key')
     .option('--days <number>', 'period to report on', parseCount, 7)
-  talking(usage, 'namespace', 'environment').action(
+  addConnectionOptions(usage, 'namespace', 'environment').action(
     start(async ({ api, namespace, environment, print }, key: string, { days }: { readonly days: number }) => {
       const path = pathOf('flags', key, 'usage')
       if (days === 0) throw new UsageError('--days must be at least 1.')

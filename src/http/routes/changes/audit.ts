@@ -53,15 +53,15 @@ export function auditRoutes(app: App, { catalog }: { catalog: Catalog }): void {
     schema: { querystring: auditQuery },
     async handler(request) {
       const { namespace, from, to, conflict, ...query } = request.query
-      const { view } = request
+      const { permissions } = request
       // The filter would confirm the name of an author.
-      const asked = view.namespacesAsked(namespace)
+      const asked = permissions.namespacesAsked(namespace)
       const namespaces =
-        query.actor === undefined || view.authors
+        query.actor === undefined || permissions.authors
           ? asked
-          : (asked ?? catalog.ruleset.namespaces()).filter((name) => view.within(name).authors)
+          : (asked ?? catalog.ruleset.namespaces()).filter((name) => permissions.within(name).authors)
       if (namespaces?.length === 0) return { entries: [] }
-      const { entries, nextCursor } = await log.search({ ...query, view, namespaces, fromMs: from, toMs: to })
+      const { entries, nextCursor } = await log.search({ ...query, permissions, namespaces, fromMs: from, toMs: to })
       const isAsked = (one: Flag | Segment) =>
         (namespaces?.includes(one.namespace) ?? true) && (query.key === undefined || query.key === one.key)
       const shown = conflict
@@ -70,8 +70,10 @@ export function auditRoutes(app: App, { catalog }: { catalog: Catalog }): void {
           query.actor !== undefined
           ? entries
           : await withScheduledWithin(catalog, entries, periodOf(request.query, nextCursor), isAsked)
-      const seen = shown.filter((entry) => view.seesEntry(entry, () => entry.after ?? log.definitionBefore(entry)))
-      return { entries: seen.map((entry) => wholeOf(view, log, entry)), nextCursor }
+      const seen = shown.filter((entry) =>
+        permissions.seesEntry(entry, () => entry.after ?? log.definitionBefore(entry)),
+      )
+      return { entries: seen.map((entry) => wholeOf(permissions, log, entry)), nextCursor }
     },
   })
 

@@ -52,9 +52,9 @@ function historyRoutesOf<T extends Resource>(
   const url = `/${kind}s/:key` as const
 
   /** Returns the entries that the view shows, newest first. Throws NOT_FOUND if there is none. */
-  function existing(view: Permissions, namespace: string, key: string, limit?: number): readonly LogEntry[] {
-    const all = resources.history(namespace, key, view.environments ? undefined : limit)
-    const history = all.filter((entry) => view.seesEntry(entry, () => entry.after)).slice(0, limit)
+  function existing(permissions: Permissions, namespace: string, key: string, limit?: number): readonly LogEntry[] {
+    const all = resources.history(namespace, key, permissions.environments ? undefined : limit)
+    const history = all.filter((entry) => permissions.seesEntry(entry, () => entry.after)).slice(0, limit)
     if (history.length === 0) throw new FlagsError('NOT_FOUND', `The history has no entry of "${key}".`)
     return history
   }
@@ -74,11 +74,11 @@ function historyRoutesOf<T extends Resource>(
     schema: { params: keyParams, querystring: historyQuery },
     async handler(request) {
       const { namespace, limit } = request.query
-      const written = existing(request.view, namespace, request.params.key, limit)
+      const written = existing(request.permissions, namespace, request.params.key, limit)
       const all = withScheduled(written, nodeTime.wallMs(), true).filter((entry) =>
-        request.view.seesEntry(entry, () => entry.after),
+        request.permissions.seesEntry(entry, () => entry.after),
       )
-      return { versions: all.slice(0, limit).map((entry) => summaryOf(request.view.entry(entry))) }
+      return { versions: all.slice(0, limit).map((entry) => summaryOf(request.permissions.entry(entry))) }
     },
   })
 
@@ -97,11 +97,11 @@ function historyRoutesOf<T extends Resource>(
     schema: { params: keyParams.extend({ version: z.string() }), querystring: z.strictObject({ namespace }) },
     async handler(request) {
       const { key, version } = request.params
-      const entry = existing(request.view, request.query.namespace, key).find(
+      const entry = existing(request.permissions, request.query.namespace, key).find(
         (candidate) => candidate.version === version,
       )
       if (!entry) throw new FlagsError('NOT_FOUND', `The history of "${key}" has no version ${version}.`)
-      return wholeOf(request.view, log, entry)
+      return wholeOf(request.permissions, log, entry)
     },
   })
 

@@ -82,14 +82,14 @@ export function receiptRoute(
     },
     schema: { params: keyParams, querystring: receiptQuery },
     async handler(
-      { params: { key }, query: { namespace, environment, version: asked }, view },
+      { params: { key }, query: { namespace, environment, version: asked }, permissions },
       reply,
     ): Promise<Receipt> {
       addWarning(reply, earlierMembersWarning(node, 'receipts'))
       const version =
         asked ?? catalog.flags.get(namespace, key)?.version ?? catalog.flags.history(namespace, key, 1)[0]?.version
       if (version === undefined) throw flagNotFound(key)
-      const question = { key, namespace, version, ...selectEnvironment(environment, view.environments) }
+      const question = { key, namespace, version, ...selectEnvironment(environment, permissions.environments) }
       const others = otherNodes(node)
       const memberIds = [node.id, ...others.map(({ id }) => id)]
       const uncounted = findUncounted(memberIds)
@@ -104,8 +104,8 @@ export function receiptRoute(
         key,
         namespace,
         version,
-        ...summaryOf(all, stopped, view.authors),
-        switch: switchOf(catalog, question, all, view.authors),
+        ...summaryOf(all, stopped, permissions.authors),
+        switch: switchOf(catalog, question, all, permissions.authors),
       }
     },
   })

@@ -8,7 +8,7 @@ import type { CompiledFlag } from '../../../evaluation/compile/compiled-flag.ts'
 import { subjectWarning } from '../../../evaluation/model/intended-names.ts'
 import type { EvaluationContext } from '../../../evaluation/model/model.ts'
 import { evaluating } from '../../access/access.ts'
-import { requireRole, viewOf } from '../../access/guard.ts'
+import { getPermissions, requireRole } from '../../access/guard.ts'
 import { rulesetFor } from '../../access/ruleset-for.ts'
 import { joinWarnings } from '../../add-warning.ts'
 import type {
@@ -21,10 +21,8 @@ import type {
 } from '../../evaluation/client-route.ts'
 import { evaluationHeaders, sendToClient, toClientRequest, toEvaluationRequest } from '../../evaluation/client-route.ts'
 import {
-  contextOf,
   defaultResponse,
   evaluateBody,
-  flagKeyOf,
   missingFlagProblem,
   type NativeRequest,
   type NativeResponse,
@@ -32,6 +30,8 @@ import {
   nativeResponse,
   nativeResult,
   nativeText,
+  readContext,
+  readFlagKey,
   reportMissingFlag,
 } from '../../evaluation/native-evaluation.ts'
 import { pastWarning, scopeWarning } from '../../evaluation/warnings.ts'
@@ -80,13 +80,13 @@ function evaluateByPost(request: EvaluateRequest, deps: ClientDeps): ClientRespo
   const { catalog, meter } = deps
   const { scope, query } = request
   const body = nativeRequest(request.body)
-  const context = contextOf(body)
+  const context = readContext(body)
   if (query.explain || query.at !== undefined) return investigate(request, body, context)
   const flag = findFlag(request, deps, body)
   const warnings = joinWarnings(subjectWarning(context), scopeWarning(meter, scope, catalog.ruleset))
   if (!flag) {
     const response = defaultResponse(body)
-    return reportMissingFlag(deps, { ...scope, key: flagKeyOf(body) }, response && JSON.stringify(response), warnings)
+    return reportMissingFlag(deps, { ...scope, key: readFlagKey(body) }, response && JSON.stringify(response), warnings)
   }
   const asked = toEvaluationRequest(request, context)
   const evaluation = flag.evaluate(context, asked.nowMs)
@@ -108,7 +108,7 @@ function investigate(request: EvaluateRequest, body: NativeRequest, context: Eva
     const flag = at === undefined ? findFlag(request, services, body) : await findPastFlag(request, services, body, at)
     const warnings = joinWarnings(subjectWarning(context), queryWarnings(request, services))
     const headers = evaluationHeaders(services.catalog.root(), warnings)
-    if (!flag && body.default === undefined) return missingFlagProblem(flagKeyOf(body), headers)
+    if (!flag && body.default === undefined) return missingFlagProblem(readFlagKey(body), headers)
     const response = nativeResponse(flag, body, context, { explain, nowMs: at ?? nodeTime.wallMs() })
     const comparison = flag && at === undefined ? compareEnvironments(request, services, body, response) : undefined
     return { json: JSON.stringify({ ...response, ...comparison }), headers }
@@ -124,11 +124,11 @@ function compareEnvironments(
 ) {
   if (!isInitialized(ruleset)) return undefined
   const others = declaredEnvironments(ruleset).filter(
-    (name) => name !== scope.environment && viewOf(caller).seesEnvironment(name),
+    (name) => name !== scope.environment && getPermissions(caller).seesEnvironment(name),
   )
   const differsIn = others.flatMap((environment) => {
-    const flag = ruleset.find(scope.namespace, environment, flagKeyOf(body))
-    const result = nativeResponse(flag, body, contextOf(body), { explain: false, nowMs: nodeTime.wallMs() })
+    const flag = ruleset.find(scope.namespace, environment, readFlagKey(body))
+    const result = nativeResponse(flag, body, readContext(body), { explain: false, nowMs: nodeTime.wallMs() })
     return result.variation === variation ? [] : { environment, value: result.value, variation: result.variation }
   })
   return { environment: scope.environment, differsIn }
@@ -198,8 +198,8 @@ function* evaluateItems(
     if (item instanceof FlagsError) return problemOf(item)
     try {
       work.spendSteps(flag?.steps ?? 0)
-      if (!flag && !explain) deps.meter.countMissing({ ...request.scope, key: flagKeyOf(item) })
-      const context = contextOf(item)
+      if (!flag && !explain) deps.meter.countMissing({ ...request.scope, key: readFlagKey(item) })
+      const context = readContext(item)
       const response = nativeResponse(flag, item, context, { explain, nowMs: asked.nowMs })
       if (flag && !explain) deps.meter.count(flag, response, { ...asked, context })
       return response
@@ -229,7 +229,7 @@ async function evaluatePastItems(
     if (item instanceof FlagsError) throw item
     const flag = await findPastFlag(request, services, item, nowMs)
     work.spendSteps(flag?.steps ?? 0)
-    return nativeResponse(flag, item, contextOf(item), { explain, nowMs })
+    return nativeResponse(flag, item, readContext(item), { explain, nowMs })
   }
 
   const results: string[] = []
@@ -245,7 +245,7 @@ function findFlag(
   { catalog }: ClientDeps,
   body: NativeRequest,
 ): CompiledFlag | undefined {
-  return rulesetFor(catalog.ruleset, caller).find(scope.namespace, scope.environment, flagKeyOf(body))
+  return rulesetFor(catalog.ruleset, caller).find(scope.namespace, scope.environment, readFlagKey(body))
 }
 
 async function findPastFlag(
@@ -254,7 +254,7 @@ async function findPastFlag(
   body: NativeRequest,
   atMs: number,
 ): Promise<CompiledFlag | undefined> {
-  const key = flagKeyOf(body)
+  const key = readFlagKey(body)
   const past = await catalog.rulesetAt({ namespace: scope.namespace, key, atMs })
   return past.find(scope.namespace, scope.environment, key)
 }

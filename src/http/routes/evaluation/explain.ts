@@ -6,7 +6,7 @@ import { explaining } from '../../access/access.ts'
 import { scopeOf } from '../../access/scope.ts'
 import { addWarning } from '../../add-warning.ts'
 import { contextFromQuery } from '../../evaluation/context.ts'
-import { responseOf, withDefault } from '../../evaluation/native-evaluation.ts'
+import { evaluateToResponse, withDefault } from '../../evaluation/native-evaluation.ts'
 import { pastWarning, warnOfEnvironment } from '../../evaluation/warnings.ts'
 import type { Query } from '../../query.ts'
 import { contextQuery, instant } from '../../schemas.ts'
@@ -50,10 +50,10 @@ export function explainRoute(app: App, { catalog, meter }: { catalog: Catalog; m
       const compiled = rules.find(namespace, environment, key)
       if (!compiled) throw flagNotFound(key)
       warnOfEnvironment(reply, meter, scope, compiled.environment)
-      const response = responseOf(compiled, context, { nowMs: atMs ?? nodeTime.wallMs(), explain: true })
+      const response = evaluateToResponse(compiled, context, { nowMs: atMs ?? nodeTime.wallMs(), explain: true })
       const { steps, ...result } = withDefault(response, undefined)
       return reply.send({
-        flag: request.view.flag(rules.flag(namespace, key) ?? {}),
+        flag: request.permissions.flag(rules.flag(namespace, key) ?? {}),
         environment,
         context,
         result,

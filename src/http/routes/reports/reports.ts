@@ -53,10 +53,10 @@ export function reportRoutes(app: App, { catalog }: { catalog: Catalog }): void 
     schema: { querystring: diffQuery },
     async handler(request) {
       const { environments } = request.query
-      const { view } = request
-      const asked = view.namespacesAsked(request.query.namespace) ?? ruleset.namespaces()
-      const namespaces = asked.filter((name) => view.covers({ namespaces: [name], environments }))
-      if (namespaces.length === 0) view.checkEnvironments(environments)
+      const { permissions } = request
+      const asked = permissions.namespacesAsked(request.query.namespace) ?? ruleset.namespaces()
+      const namespaces = asked.filter((name) => permissions.covers({ namespaces: [name], environments }))
+      if (namespaces.length === 0) permissions.checkEnvironments(environments)
       const flags = namespaces.flatMap((namespace) => ruleset.flags(namespace))
       const named = new Set(namespaces.flatMap((namespace) => [...ruleset.others(namespace).environments.keys()]))
       const missing = environments.filter((name) => name !== defaultEnvironment && !named.has(name))
@@ -87,7 +87,7 @@ export function reportRoutes(app: App, { catalog }: { catalog: Catalog }): void 
     schema: { querystring: changesQuery },
     async handler(request) {
       const { since, namespace } = request.query
-      const entries = await entriesSince(log, request.view, { namespace, fromMs: since })
+      const entries = await entriesSince(log, request.permissions, { namespace, fromMs: since })
       const byResource = Object.groupBy(entries.shown, ({ namespace, kind, key }) => `${namespace}|${kind}|${key}`)
       const resources = Object.values(byResource).map((history) => latest(history as [LogEntry, ...LogEntry[]]))
       return {
@@ -136,12 +136,12 @@ function differ(values: readonly unknown[]): boolean {
 /** Returns the newest entries first, at most `reportedChangesMax`, because people read the report. */
 async function entriesSince(
   log: Catalog['log'],
-  view: Permissions,
+  permissions: Permissions,
   { namespace, fromMs }: { readonly namespace: string | undefined; readonly fromMs: number },
 ) {
-  const namespaces = view.namespacesAsked(namespace)
-  const { entries, nextCursor } = await log.search({ view, namespaces, fromMs, limit: reportedChangesMax })
-  return { shown: entries.map((entry) => view.entry(entry)), truncated: nextCursor !== undefined }
+  const namespaces = permissions.namespacesAsked(namespace)
+  const { entries, nextCursor } = await log.search({ permissions, namespaces, fromMs, limit: reportedChangesMax })
+  return { shown: entries.map((entry) => permissions.entry(entry)), truncated: nextCursor !== undefined }
 }
 
 function latest([newest, ...older]: readonly [LogEntry, ...LogEntry[]]): object {

@@ -73,26 +73,26 @@ export function bulkFlagsRoute(
     // Lets evaluations pass between the phases of the request, each of which takes 2 ms for 1,000 patches.
     preValidation: endStep,
     preHandler: endStep,
-    async handler({ query: { namespace, from, dryRun }, body, view }, reply) {
+    async handler({ query: { namespace, from, dryRun }, body, permissions }, reply) {
       const written = await reply.runWrite(
         (options) => catalog.patchFlags({ namespace, patches: body, from }, options),
         { kind: kindOfPatches(Object.values(body)) },
       )
-      const value = dryRun ? { ...written.value, ...shownChanges(written.changes, view) } : written.value
+      const value = dryRun ? { ...written.value, ...shownChanges(written.changes, permissions) } : written.value
       return sendChanges(reply, { ...written, value }, warningCollector)
     },
   })
 }
 
 /** Returns the changes for the report of a dry run, the deletions first. */
-function shownChanges(changes: readonly ResourceChange[], view: Permissions) {
+function shownChanges(changes: readonly ResourceChange[], permissions: Permissions) {
   const isDeletion = ({ after }: ResourceChange) => after === null
   const ordered = [...changes.filter(isDeletion), ...changes.filter((one) => !isDeletion(one))]
   const left = changes.length - changesShownMax
   return {
     changes: ordered.slice(0, changesShownMax).map(({ key, ...change }) => {
-      const before = view.flag(withoutProvenance(change.before as Flag))
-      const after = view.flag(change.after ?? {})
+      const before = permissions.flag(withoutProvenance(change.before as Flag))
+      const after = permissions.flag(change.after ?? {})
       return { key, differs: differences(before, after), before, after }
     }),
     ...(left > 0 && { changesLeftOut: left }),

@@ -17,7 +17,7 @@ interface Exported {
 
 /** Warns in the header `Flags-Warning` if an import of the exported document would not restore all flags. */
 export function warnOfExport(reply: FastifyReply, { namespace, at, newer, node, catalog }: Exported): void {
-  const { namespaces, environments } = reply.request.view
+  const { namespaces, environments } = reply.request.permissions
   const differsByNamespace = reply.request.caller?.scopes !== undefined
   const own = [
     ...(namespaces && namespace === undefined ? [`the namespaces ${listOf(namespaces)}`] : []),

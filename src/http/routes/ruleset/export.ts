@@ -52,8 +52,8 @@ export function exportRoute(app: App, deps: RouteServices): void {
         throw new FlagsError('NOT_FOUND', 'This node cannot export the format flagd.')
       }
       requireRole(request, 'read', 'This export')
-      const { view } = request
-      const namespaces = view.namespacesAsked(request.query.namespace)
+      const { permissions } = request
+      const namespaces = permissions.namespacesAsked(request.query.namespace)
       const { at } = request.query
       const warn = (newer: readonly string[] = []) => warnOfExport(reply, { ...request.query, newer, node, catalog })
       if (at !== undefined) {
@@ -64,7 +64,7 @@ export function exportRoute(app: App, deps: RouteServices): void {
         const { ruleset } = catalog
         warn((namespaces ?? ruleset.namespaces()).filter((name) => !then.has(name) && ruleset.isUsed(name)))
         const bytes = await bytesOf(
-          jsonParts({}, { flags: flags.values().map((flag) => withNamedAlgorithms(view.flag(flag))), segments }),
+          jsonParts({}, { flags: flags.values().map((flag) => withNamedAlgorithms(permissions.flag(flag))), segments }),
         )
         return reply.type('application/json; charset=utf-8').send(bytes)
       }
@@ -72,13 +72,13 @@ export function exportRoute(app: App, deps: RouteServices): void {
       const parts = async () => {
         const { flags, segments } = await yieldEvery(catalog.exportDocument(namespaces))
         // A long segment has its version and author.
-        const shown = segments.map((segment) => view.authored(segment))
+        const shown = segments.map((segment) => permissions.authored(segment))
         return jsonParts(
           {},
-          { flags: flags.values().map((flag) => withNamedAlgorithms(view.flag(flag))), segments: shown },
+          { flags: flags.values().map((flag) => withNamedAlgorithms(permissions.flag(flag))), segments: shown },
         )
       }
-      const name = `export ${JSON.stringify([namespaces, view.environments, request.caller?.scopes])}`
+      const name = `export ${JSON.stringify([namespaces, permissions.environments, request.caller?.scopes])}`
       return documents.send(request, reply, { name, version: catalog.root(), parts })
     },
   })

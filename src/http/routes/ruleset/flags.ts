@@ -56,7 +56,7 @@ export function flagRoutes(app: App, { catalog, warningCollector: { ofFlag: warn
       if (keys !== undefined) {
         const named = new Set(keys.split(','))
         const found = [...named].map((key) => catalog.flags.get(namespace, key)).filter((flag) => flag !== undefined)
-        return { flags: found.map((flag) => shownFlag(request.view, flag, environment)) }
+        return { flags: found.map((flag) => shownFlag(request.permissions, flag, environment)) }
       }
       if (words !== undefined) {
         const { prefix = '', tag } = query
@@ -65,11 +65,11 @@ export function flagRoutes(app: App, { catalog, warningCollector: { ofFlag: warn
           .filter((flag) => flag.key.startsWith(prefix) && (tag === undefined || hasTag(flag, tag)))
         const found = flagsWith(words, within)
         const page = found.slice(0, query.limit ?? pageFlagsMax)
-        return { flags: page.map((flag) => shownFlag(request.view, flag, environment)), total: found.length }
+        return { flags: page.map((flag) => shownFlag(request.permissions, flag, environment)), total: found.length }
       }
       const { items, nextCursor } = catalog.flags.list(namespace, query)
       return sendPacked(request, reply, {
-        flags: items.map((flag) => shownFlag(request.view, flag, environment)),
+        flags: items.map((flag) => shownFlag(request.permissions, flag, environment)),
         nextCursor,
       })
     },
@@ -95,7 +95,7 @@ export function flagRoutes(app: App, { catalog, warningCollector: { ofFlag: warn
       return sendRead(
         request,
         reply,
-        shownFlag(request.view, flag, environment),
+        shownFlag(request.permissions, flag, environment),
         catalog.ruleset.startingOff(namespace),
       )
     },

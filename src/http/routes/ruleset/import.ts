@@ -84,7 +84,7 @@ export function importRoute(app: App, { catalog, budgets, warningCollector }: Ro
         for (const message of ignored) warnings.push({ code: 'PROPERTY_IGNORED', path: '', message })
         if (lacksSegments) warnings.push({ code: 'DOCUMENT_INCOMPLETE', path: '', message: lacksSegmentsWarning })
         const { document: file, coverage, ...read } = await readDocument(body, { format, namespace, skipInvalid })
-        const environment = findTarget(catalog.ruleset, request.query, request.view, coverage)
+        const environment = findTarget(catalog.ruleset, request.query, request.permissions, coverage)
         if (environment === undefined) warnings.push(...warnOfMissingTarget(catalog.ruleset, coverage))
         const prepare = () =>
           yieldEvery(
@@ -92,13 +92,13 @@ export function importRoute(app: App, { catalog, budgets, warningCollector }: Ro
               ...request.query,
               environment,
               coverage,
-              view: request.view,
+              permissions: request.permissions,
               nowMs: nodeTime.wallMs(),
             }),
           )
         const ahead = await prepare()
         const parsed = await catalog.parseImport(ahead.document, namespace, {
-          view: request.view,
+          permissions: request.permissions,
           keepUnset,
           skipInvalid,
         })
@@ -147,13 +147,13 @@ function checkCombination({ environment, threeWay, prefer, mode, keepUnset, skip
 function findTarget(
   ruleset: Ruleset,
   query: ImportQuery,
-  view: Permissions,
+  permissions: Permissions,
   coverage?: FileCoverage,
 ): string | undefined {
-  const place = { ...query, view }
+  const place = { ...query, permissions }
   const environment = namesNoEnvironment(coverage) ? resolveEnvironment(ruleset, place) : query.environment
   if (environment === undefined) return undefined
-  view.checkEnvironments([environment])
+  permissions.checkEnvironments([environment])
   requireEnvironment(ruleset, { ...place, environment })
   return environment
 }

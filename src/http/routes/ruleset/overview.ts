@@ -26,8 +26,8 @@ const searchQuery = z.strictObject({
 
 /** Adds `GET /status` and `GET /search`, which cover all namespaces that the caller may read. */
 export function overviewRoutes(app: App, { catalog: { ruleset } }: Pick<RouteServices, 'catalog'>): void {
-  const namespacesOf = (view: Permissions, asked: string | undefined) =>
-    view.namespacesAsked(asked) ?? ruleset.namespaces()
+  const namespacesOf = (permissions: Permissions, asked: string | undefined) =>
+    permissions.namespacesAsked(asked) ?? ruleset.namespaces()
 
   app.route({
     method: 'GET',
@@ -41,13 +41,17 @@ export function overviewRoutes(app: App, { catalog: { ruleset } }: Pick<RouteSer
       },
     },
     schema: { querystring: statusQuery },
-    async handler({ query, view }): Promise<CompanyStatus> {
-      const status: CompanyStatus = { namespaces: [...namespacesOf(view, query.namespace)], releases: [], stops: [] }
+    async handler({ query, permissions }): Promise<CompanyStatus> {
+      const status: CompanyStatus = {
+        namespaces: [...namespacesOf(permissions, query.namespace)],
+        releases: [],
+        stops: [],
+      }
       for (const namespace of status.namespaces) {
-        const permissions = view.within(namespace)
-        const asked = query.environment === undefined ? permissions.environments : [query.environment]
+        const inNamespace = permissions.within(namespace)
+        const asked = query.environment === undefined ? inNamespace.environments : [query.environment]
         await forEachYielding(ruleset.flags(namespace), (flag) => void status.releases.push(...releasesOf(flag, asked)))
-        const stops = await listStops(ruleset, permissions, { ...query, namespace, held: true })
+        const stops = await listStops(ruleset, inNamespace, { ...query, namespace, held: true })
         status.stops.push(...stops.map((stop) => ({ namespace, ...stop })))
       }
       status.stops.sort((a, b) => b.at.localeCompare(a.at))
@@ -63,10 +67,10 @@ export function overviewRoutes(app: App, { catalog: { ruleset } }: Pick<RouteSer
       operation: { tag: 'Flags', summary: 'Find flags in all namespaces', responses: { 200: searchResponse } },
     },
     schema: { querystring: searchQuery },
-    async handler({ query, view }) {
+    async handler({ query, permissions }) {
       const text = query.text.toLowerCase()
       const byRank: Flag[][] = [[], [], [], []]
-      for (const namespace of namespacesOf(view, query.namespace))
+      for (const namespace of namespacesOf(permissions, query.namespace))
         await forEachYielding(ruleset.flags(namespace), (flag) => void byRank[rankOf(flag, text)]?.push(flag))
       const found = byRank.flat().slice(0, foundMax)
       return { flags: found.map(({ namespace, key, description }) => ({ namespace, key, description })) }

@@ -49,7 +49,7 @@ export function renameRoute(
       const { warnings = [], approvals } = written.value
       const others = written.changes.filter((change) => change.kind !== 'flag' || ![key, to].includes(change.key))
       const moved = written.changes.filter(({ after }) => renamedTo(after as Flag | null) === undefined)
-      const lost = (await warningCollector.ofChanges(moved, request.view)).filter(
+      const lost = (await warningCollector.ofChanges(moved, request.permissions)).filter(
         ({ code, path }) => code === 'SDK_UNSUPPORTED' && path.startsWith(`flags.${to}.`),
       )
       const value = {

@@ -36,7 +36,7 @@ export function segmentRoutes(app: App, { catalog, warningCollector }: SegmentDe
     async handler(request) {
       const { namespace, ...query } = request.query
       const { items, nextCursor } = catalog.segments.list(namespace, query)
-      return { segments: items.map((segment) => request.view.authored(segment)), nextCursor }
+      return { segments: items.map((segment) => request.permissions.authored(segment)), nextCursor }
     },
   })
 
@@ -57,7 +57,7 @@ export function segmentRoutes(app: App, { catalog, warningCollector }: SegmentDe
     async handler(request, reply) {
       const segment = catalog.segments.get(request.query.namespace, request.params.key)
       if (!segment) throw new FlagsError('NOT_FOUND', `There is no segment "${request.params.key}".`)
-      return sendRead(request, reply, request.view.authored(segment))
+      return sendRead(request, reply, request.permissions.authored(segment))
     },
   })
 
@@ -147,7 +147,7 @@ function changeRoutes(app: App, { catalog, warningCollector }: SegmentDeps): voi
       // Checks only the new users. Their path is that of the list, without a position.
       const warn = async () => [
         ...(body.add.length > 0 ? segmentWarningsOf({ ...named, included: body.add }) : []),
-        ...(await warningCollector.ofDependents(changes, request.view)),
+        ...(await warningCollector.ofDependents(changes, request.permissions)),
       ]
       const { included: _, ...rest } = written.value
       if (isMinimal) reply.header('preference-applied', 'return=minimal')

@@ -33,9 +33,12 @@ export function stopsRoute(app: App, { catalog: { ruleset, currentKey } }: Pick<
       operation: { tag: 'Flags', summary: 'List switch-offs and stopped rollouts', responses: { 200: stopsResponse } },
     },
     schema: { querystring: stopsQuery },
-    async handler({ query, view }) {
+    async handler({ query, permissions }) {
       return {
-        stops: await listStops(ruleset, view, { ...query, key: query.key && currentKey(query.namespace, query.key) }),
+        stops: await listStops(ruleset, permissions, {
+          ...query,
+          key: query.key && currentKey(query.namespace, query.key),
+        }),
       }
     },
   })
@@ -44,11 +47,11 @@ export function stopsRoute(app: App, { catalog: { ruleset, currentKey } }: Pick<
 /** Returns the stops in force that a caller sees, newest first. */
 export async function listStops(
   ruleset: Ruleset,
-  view: Permissions,
+  permissions: Permissions,
   query: z.infer<typeof stopsQuery>,
 ): Promise<ListedStop[]> {
   const nowMs = nodeTime.wallMs()
-  const asked = query.environment === undefined ? view.environments : [query.environment]
+  const asked = query.environment === undefined ? permissions.environments : [query.environment]
   const inForce: FlagStop[] = []
   const all = ruleset.stops(query.namespace, query.key)
   await forEachYielding(all, (stop) => {
@@ -59,7 +62,7 @@ export async function listStops(
   return inForce
     .sort((a, b) => (a.stamp < b.stamp ? 1 : -1))
     .map(({ key, environment, action, held, at, stamp, by, reason }): ListedStop => {
-      return { key, environment, action, held, at, version: stamp, ...(view.authors && { by, reason }) }
+      return { key, environment, action, held, at, version: stamp, ...(permissions.authors && { by, reason }) }
     })
 }
 

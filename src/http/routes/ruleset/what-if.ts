@@ -10,7 +10,7 @@ import type { EvaluationContext } from '../../../evaluation/model/model.ts'
 import { flagDocumentSchema, flagKeySchema } from '../../../evaluation/model/schema.ts'
 import { explaining } from '../../access/access.ts'
 import { checkContext } from '../../evaluation/context.ts'
-import { type NativeResponse, responseOf, withDefault } from '../../evaluation/native-evaluation.ts'
+import { evaluateToResponse, type NativeResponse, withDefault } from '../../evaluation/native-evaluation.ts'
 import { warnOfEnvironment } from '../../evaluation/warnings.ts'
 import { WorkBudget } from '../../evaluation/work-budget.ts'
 import * as examples from '../../openapi/examples.ts'
@@ -64,7 +64,7 @@ export function whatIfRoute(app: App, { catalog, meter, warningCollector }: What
       // `environment` selects the evaluations, so the top level of a patch means `default`.
       const write = { ...describeCaller(reply), kind: 'preview', environment: 'default' } as const
       const preview = await catalog.write(write, (options) => catalog.flags.whatIf(namespace, change, options))
-      const { definition, ignored } = preview
+      const { definition } = preview
       const adjusted = preview.adjusted ?? definition
       const draft = ruleset.draft(adjusted, environment)
       const stored = ruleset.find(namespace, environment, definition.key)
@@ -75,7 +75,10 @@ export function whatIfRoute(app: App, { catalog, meter, warningCollector }: What
 
       function ask(flag: typeof draft | undefined, context: EvaluationContext): Omit<NativeResponse, 'version'> | null {
         if (!flag) return null
-        const { version: _, ...response } = withDefault(responseOf(flag, context, { nowMs, explain: false }), undefined)
+        const { version: _, ...response } = withDefault(
+          evaluateToResponse(flag, context, { nowMs, explain: false }),
+          undefined,
+        )
         return response
       }
 
@@ -98,13 +101,16 @@ export function whatIfRoute(app: App, { catalog, meter, warningCollector }: What
       }
       await work.run(compareContexts())
       // A schedule that has ended as planned is no mistake.
-      const known = held ? scheduleWarnings(request.view.flag(held), nodeTime.wallMs()) : []
+      const known = held ? scheduleWarnings(request.permissions.flag(held), nodeTime.wallMs()) : []
       const { faults, approvals } = preview
       const warnings = [
         ...preview.warnings,
-        ...(held ? brokenBy(ruleset, held, definition, request.view) : []),
-        ...ignored.filter(({ path }) => request.view.seesPath(path)),
-        ...newWarnings(await warningCollector.ofDraft({ value: adjusted, former: held }, request.view), () => known),
+        ...(held ? brokenBy(ruleset, held, definition, request.permissions) : []),
+        ...preview.ignored.filter(({ path }) => request.permissions.seesPath(path)),
+        ...newWarnings(
+          await warningCollector.ofDraft({ value: adjusted, former: held }, request.permissions),
+          () => known,
+        ),
       ]
       const rest = JSON.stringify({
         key: definition.key,

@@ -126,7 +126,7 @@ test('the bandits of two environments both learn, even after an unrelated change
     outOfReach: () => 0,
     now: () => ({ wallMs: Date.now() }),
     logger: pino({ enabled: false }),
-  } as unknown as AutomationDeps).look()
+  } as unknown as AutomationDeps).checkRollouts()
   const bestIn = (name: string) => rolloutIn(catalog.flags.get('default', 'headline')!, name)?.weights[2]?.weight
   await expect.poll(() => ['default', 'production'].map(bestIn)).toEqual([9_000, 9_000])
 })

@@ -5,7 +5,7 @@ import { type FlagStop, noStops } from '../../../evaluation/ruleset/stops.ts'
 import type { SwitchIntent } from './intent.ts'
 
 /** Returns the stops that a write of a flag must respect: its own, and those that it takes from another key. */
-export function stopsOf(
+export function findStops(
   stops: Ruleset['stops'],
   before: FlagDefinition | null,
   after: FlagDefinition,

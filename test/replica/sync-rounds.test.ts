@@ -91,7 +91,7 @@ function carryAll(...nodes: readonly Node[]): void {
 const silence: SyncFrame = {
   kind: 'sync',
   session: 1,
-  turn: 0,
+  round: 0,
   root: 'root',
   wallMs: now.wallMs,
   more: false,
@@ -109,7 +109,12 @@ const silence: SyncFrame = {
 /** A frame of a peer that has more records to send. */
 const filling = { ...silence, more: true, records: [recordOf('theirs')] }
 
-const timeoutOf = (peer: string, turn: number, session = 1) => ({ kind: 'sync-timeout' as const, peer, session, turn })
+const timeoutOf = (peer: string, round: number, session = 1) => ({
+  kind: 'sync-timeout' as const,
+  peer,
+  session,
+  round,
+})
 
 test('two nodes are equal after a session, and each knows what it brought', () => {
   const a = nodeAt('a', [recordOf('both'), recordOf('one')])
@@ -130,7 +135,7 @@ test('two nodes are equal after a session, and each knows what it brought', () =
   }
 })
 
-test('a frame that comes twice or out of turn is dropped, and one of a session that nobody knows', () => {
+test('a frame that comes twice or out of round is dropped, and one of a session that nobody knows', () => {
   const [a, b] = [nodeAt('a', recordsOf(3)), nodeAt('b')]
   a.sync.open(now, 'b')
   const opening = a.sent[0]!.frame as SyncFrame
@@ -138,7 +143,7 @@ test('a frame that comes twice or out of turn is dropped, and one of a session t
   b.sync.onFrame(now, 'a', opening)
   expect([b.count('frames_dropped_stale'), b.sent.length]).toEqual([1, 1])
   const response = b.sent[0]!.frame as SyncFrame
-  a.sync.onFrame(now, 'b', { ...response, turn: response.turn + 1 })
+  a.sync.onFrame(now, 'b', { ...response, round: response.round + 1 })
   a.sync.onFrame(now, 'b', { ...response, session: response.session + 1 })
   a.sync.onFrame(now, 'c', response)
   expect([a.count('frames_dropped_stale'), a.sent, a.count('syncs_served')]).toEqual([1, [], 0])
@@ -157,7 +162,7 @@ test('three sessions are served at once, others are told to come back, and may w
   for (const peer of ['a', 'b', 'c']) expect(open(peer)).toEqual([[peer, 'sync', false]])
   expect(open('d')).toEqual([['d', 'busy', 1]])
   expect([node.count('syncs_served'), node.count('syncs_refused')]).toEqual([3, 1])
-  node.sync.onFrame(now, 'b', { ...silence, turn: 2, done: true })
+  node.sync.onFrame(now, 'b', { ...silence, round: 2, done: true })
   expect(node.ended).toEqual([['b', 'done', 0]])
   expect(open('d')).toEqual([['d', 'sync', false]])
 })
@@ -236,7 +241,7 @@ test('while a peer gives what it has no other session is opened or served, whoev
   const { session } = opened.sent[0]!.frame as SyncFrame
   opened.sync.onFrame(now, 'b', { ...silence, more: true })
   expect(opened.count('syncs_served')).toBe(1)
-  opened.sync.onFrame(now, 'a', { ...filling, session, turn: 1 })
+  opened.sync.onFrame(now, 'a', { ...filling, session, round: 1 })
   opened.sync.onFrame(now, 'c', silence)
   expect([opened.count('syncs_served'), opened.count('syncs_refused')]).toEqual([1, 1])
 })
@@ -258,7 +263,7 @@ test('a session is over when nothing was heard for five seconds since its last f
   node.sync.open(now, 'a')
   const { session } = node.sent[0]!.frame as SyncFrame
   expect(node.timers).toEqual([[timeoutOf('a', 0, session), 5_000]])
-  node.sync.onFrame(now, 'a', { ...silence, more: true, session, turn: 1 })
+  node.sync.onFrame(now, 'a', { ...silence, more: true, session, round: 1 })
   expect(node.timers.at(-1)).toEqual([timeoutOf('a', 2, session), 5_000])
   for (const stale of [timeoutOf('a', 0, session), timeoutOf('b', 2, session)]) node.sync.onTimeout(now, stale)
   expect([node.ended, node.count('syncs_timed_out')]).toEqual([[], 0])
@@ -284,8 +289,8 @@ test('a frame that arrives after its timeout lengthens the next timeouts, and qu
     node.sync.open({ ...now, monotonicMs }, 'a')
     return (node.sent.at(-1)!.frame as SyncFrame).session
   }
-  const answer = (monotonicMs: number, session: number, turn: number) =>
-    node.sync.onFrame({ ...now, monotonicMs }, 'a', { ...silence, more: true, session, turn })
+  const answer = (monotonicMs: number, session: number, round: number) =>
+    node.sync.onFrame({ ...now, monotonicMs }, 'a', { ...silence, more: true, session, round })
   const first = open(0)
   node.sync.onTimeout({ ...now, monotonicMs: 5_000 }, timeoutOf('a', 0, first))
   answer(7_000, first, 1)
@@ -293,7 +298,7 @@ test('a frame that arrives after its timeout lengthens the next timeouts, and qu
   expect(node.timers.at(-1)).toEqual([timeoutOf('a', 0, second), 28_000])
   answer(33_000, second, 1)
   expect(node.timers.at(-1)).toEqual([timeoutOf('a', 2, second), 60_000])
-  for (let turn = 3; turn < 60; turn += 2) answer(33_000, second, turn)
+  for (let round = 3; round < 60; round += 2) answer(33_000, second, round)
   expect(node.timers.at(-1)).toEqual([timeoutOf('a', 60, second), 5_000])
 })
 
@@ -314,7 +319,7 @@ test.each(['a', 'z'])('a new session of the peer %s replaces its abandoned sessi
   serving.sync.onFrame(now, peer, filling)
   const opening = nodeAt('m', recordsOf(5))
   opening.sync.open(now, peer)
-  opening.sync.onFrame(now, peer, { ...filling, session: (opening.sent[0]!.frame as SyncFrame).session, turn: 1 })
+  opening.sync.onFrame(now, peer, { ...filling, session: (opening.sent[0]!.frame as SyncFrame).session, round: 1 })
   for (const node of [serving, opening]) {
     node.sync.onFrame(now, peer, { ...silence, session: 2 })
     expect(node.ended).toEqual([
@@ -344,7 +349,7 @@ test('turns shrink while the peer answers slowly', () => {
   const after = (ms: number) => {
     session.onSpeak(0)
     session.onAnswer(ms)
-    return session.turnBytes / 1_024
+    return session.roundBytes / 1_024
   }
   expect([400, 1_000, 2_000, 2_000, 2_000, 2_000, 100].map(after)).toEqual([64, 64, 32, 16, 8, 8, 16])
 })
@@ -379,8 +384,8 @@ test('a node that starts is not synchronized while it still has to request liste
   empty.sync.open(now, 'a')
   const frame = { ...silence, session: (empty.sent[0]!.frame as SyncFrame).session, more: true, goesOn: true }
   const lists = [{ bits: 8, prefix: 0, fingerprints: ['0123456789abcdef'] }]
-  empty.sync.onFrame(now, 'a', { ...frame, turn: 1, lists })
-  empty.sync.onFrame(now, 'a', { ...frame, turn: 2, records: [recordOf('log1')], onlyLog: true })
+  empty.sync.onFrame(now, 'a', { ...frame, round: 1, lists })
+  empty.sync.onFrame(now, 'a', { ...frame, round: 2, records: [recordOf('log1')], onlyLog: true })
   expect(empty.events).toEqual([])
 })
 
