@@ -23,17 +23,13 @@ export function inProcessTable(): string {
 /** How long clients and the dashboard wait. */
 export function clientTimesTable(): string {
   return durationsTable([
-    [`All of ${streamCount} event streams of a node have a change`, streams.allReceivedMs, 'streams'],
+    [`A change reaches all ${streamCount} streams on a node`, streams.allReceivedMs, 'streams'],
     ['An evaluation at that node meanwhile', streams.evaluationMs, 'streams'],
     ['99 % of their clients have confirmed the change', streams.confirmedMs, 'streams'],
     ['The same for the first change after a start', { p50: streams.firstConfirmedMs }, 'streams'],
     ['An evaluation during the confirmations', streams.confirmingEvaluationMs, 'streams'],
     ['An evaluation at that node without changes', streams.idleEvaluationMs, 'streams'],
-    [
-      `One of ${count(failover.clients)} clients has a stream again after a crash`,
-      failover.killed.withoutStreamMs,
-      'failover',
-    ],
+    [`One of ${count(failover.clients)} clients reconnects after a crash`, failover.killed.withoutStreamMs, 'failover'],
     ['The same during a rolling restart', failover.restarted.withoutStreamMs, 'failover'],
     ['First paint of the dashboard with 1,000 flags', page.firstPaintMs, 'page'],
     ['The dashboard is usable', page.interactiveMs, 'page'],
@@ -44,8 +40,8 @@ export function clientTimesTable(): string {
 /** What clients cost a node. */
 export function clientCostsTable(): string {
   return figuresTable([
-    ['Memory of an event stream', `${streams.streamKb} KB`, 'streams'],
-    ['CPU time for an open tab of the dashboard', `${page.nodeCpuPercent} % of a core`, 'page'],
+    ['Memory per event stream', `${streams.streamKb} KB`, 'streams'],
+    ['CPU time per open dashboard tab', `${page.nodeCpuPercent} % of a core`, 'page'],
     [
       'Evaluations that failed in clients during the crash and the restarts',
       count(failover.failedEvaluations),

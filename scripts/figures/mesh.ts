@@ -6,7 +6,7 @@ import { durationsTable, figuresTable, megabytes } from './markdown.ts'
 /** How long changes and nodes take to arrive. */
 export function meshTimesTable(): string {
   return durationsTable([
-    [`A write is visible on all of ${propagation.nodes} nodes`, propagation.lastNodeMs, 'propagation'],
+    [`A write reaches all ${propagation.nodes} nodes`, propagation.lastNodeMs, 'propagation'],
     ['A new node has 10,000 flags, from its first contact', coldNode.fromContactMs, 'cold-node'],
   ])
 }

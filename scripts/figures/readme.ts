@@ -9,10 +9,10 @@ export function readmeFigures(): string {
   const [single, , bulk350] = shareOfBest()
   return tableOf([
     ['Figure', 'Measured'],
-    [`A write at one node is visible on all of ${propagation.nodes} nodes (median)`, ms(propagation.lastNodeMs.p50)],
+    [`A write reaches all ${propagation.nodes} nodes (median)`, ms(propagation.lastNodeMs.p50)],
     [`Requests for one flag per CPU second, compared with ${comparedServers()}`, `${single} times`],
     ['The same for 350 flags', `${bulk350} times`],
-    ['Memory of a node with 1,000 flags, after its start', `${Math.round(start.bundle.rssMb)} MB`],
+    ['Memory per node with 1,000 flags, after startup', `${Math.round(start.bundle.rssMb)} MB`],
     [
       `Failed evaluations and lost writes in ${chaos.minutes} minutes of crashes, partitions and packet loss on ${chaos.nodes} nodes`,
       count(chaos.rows.reduce((sum, { failed, lost }) => sum + failed + lost, 0)),

@@ -18,7 +18,7 @@ export function smallTable(): string {
 export function wearTable(): string {
   const { flushesPerHour, writtenGbPerYear, sentMbPerDay } = mesh.busy
   return tableOf([
-    ['Member of three', 'Flushes', 'Written', 'Sent'],
+    ['One of three nodes', 'Flushes', 'Written', 'Sent'],
     [
       'with this setting, five evaluations per second, and a change per minute at another node',
       `${flushesPerHour} per hour`,

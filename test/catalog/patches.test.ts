@@ -70,14 +70,14 @@ test.each([
   const { flags } = createMemoryCatalog().catalog
   const both = { rolloutPercentage: 10, ...other }
   const served = { fallthrough: { rollout: { weights: [{ variation: 'on', weight: 1_000 }, {}] } } }
-  const written = { value: served, ignored: [{ code: 'PROPERTY_IGNORED', path: name }] }
+  const written = { value: served, warnings: [{ code: 'PROPERTY_IGNORED', path: name }] }
   expect(await flags.create(ns, { key: 'f', ...both }, by)).toMatchObject(written)
   expect(await flags.put(ns, 'g', both, by)).toMatchObject(written)
   await flags.create(ns, { key: 'h', fallthrough: { variation: 'off' }, environments: { qa: { enabled: true } } }, by)
   expect(await flags.patch(ns, 'h', both, by)).toMatchObject(written)
-  const ignored = [{ path: `environments.qa.${name}` }]
+  const warnings = [{ path: `environments.qa.${name}` }]
   const inQa = await flags.patch(ns, 'h', { environments: { qa: both } }, by)
-  expect(inQa).toMatchObject({ value: { environments: { qa: served } }, ignored })
+  expect(inQa).toMatchObject({ value: { environments: { qa: served } }, warnings })
 })
 
 test('a fallthrough for the users outside of the percentage is no mistake', async () => {
@@ -112,10 +112,10 @@ test('a percentage replaces the weights of a third variation, sent with a warnin
   const flag = { key: 'f', type: 'json', variations: { on: 1, off: 2, blue: 3 }, offVariation: 'off' }
   const served = { ...flag, fallthrough: { rollout: { weights: shares } } }
   const value = { fallthrough: { rollout: { weights: [{ weight: 1_000 }, {}] } } }
-  const ignored = [{ path: 'fallthrough.rollout.weights' }]
-  expect(await flags.create(ns, { ...served, rolloutPercentage: 10 }, by)).toMatchObject({ value, ignored })
+  const warnings = [{ path: 'fallthrough.rollout.weights' }]
+  expect(await flags.create(ns, { ...served, rolloutPercentage: 10 }, by)).toMatchObject({ value, warnings })
   await flags.put(ns, 'f', served, by)
-  expect(await flags.patch(ns, 'f', { rolloutPercentage: 10 }, by)).toMatchObject({ value, ignored: [] })
+  expect(await flags.patch(ns, 'f', { rolloutPercentage: 10 }, by)).toMatchObject({ value, warnings: [] })
 })
 
 test('a percentage ends a stored schedule', async () => {

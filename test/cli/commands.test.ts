@@ -145,7 +145,7 @@ test('hours serves the off variation outside a recurring time', async () => {
   for (const wrong of [['9-17'], ['--days', 'mo'], ['--days', 'mon-tue-wed']])
     expect(await run('hours', 'f', ...wrong)).toMatchObject({
       code: 2,
-      err: expect.stringContaining('Expected days like'),
+      err: expect.stringMatching(/^Expected (days|hours) like/),
     })
   expect((await run('hours', 'f')).code).toBe(2)
   await run('hours', 'f', '--always')

@@ -32,7 +32,7 @@ test('help all lists all commands in groups, and serve --help the settings', asy
   const { out } = await run('help all')
   for (const command of createProgram({}, recordingTerminal().terminal).commands)
     expect(out).toMatch(new RegExp(`^  ${command.name()}[ |]`, 'm'))
-  expect(out).toMatch(/^Flags:.*^Releases:.*^History and usage:.*^Access and approvals:.*^Nodes of the mesh:/ms)
+  expect(out).toMatch(/^Flags:.*^Releases:.*^History and usage:.*^Access and approvals:.*^Cluster nodes:/ms)
   for (const word of ['dashboard', 'guarded rollout', 'SSO', 'cluster']) expect(out).toContain(word)
   expect(out).not.toContain('--mesh-port')
   const settings = (await run('serve --help')).out

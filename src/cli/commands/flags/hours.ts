@@ -36,7 +36,7 @@ export function addHoursCommand(program: Command, start: Start): void {
       if (time && always) throw new UsageError('--always removes the hours. Omit it to set some.')
       const ends = /^(\d{1,2}:\d\d) ?[-\u2013] ?(\d{1,2}:\d\d)$/.exec(time?.trim() ?? '') ?? []
       const [from, to] = ends.slice(1).map((end) => end.padStart(5, '0'))
-      if (time && !to) throw new UsageError(`Hours are like 09:00-17:00, not ${time}.`)
+      if (time && !to) throw new UsageError(`Expected hours like 09:00-17:00, not ${time}.`)
       await editFlag(session, named, async (flag, { api, namespace, environment, print }) => {
         const { key } = flag
         const path = pathOf('flags', key)
