@@ -166,7 +166,11 @@ function compileFallthrough(
 ): CompiledResult {
   const { fallthrough } = settings.targeting
   if (!fallthrough) return { serve: noValue('DEFAULT'), data: undefined }
-  const frame: ServeFrame = { at: sharedPath(settings.pathOf('fallthrough')), reason: plain ? 'STATIC' : 'DEFAULT' }
+  const frame: ServeFrame = {
+    at: sharedPath(settings.pathOf('fallthrough')),
+    reason: plain ? 'STATIC' : 'DEFAULT',
+    offVariation: settings.targeting.offVariation,
+  }
   const { serve: serving, data } = compileServe(fallthrough, frame, flag, compilation)
   const nothing = noValue('DEFAULT')
   const serve: Evaluator = (context, nowMs, trace) => serving(context, nowMs, trace) ?? nothing(context, nowMs, trace)

@@ -430,6 +430,36 @@ describe('a provider of OpenFeature', () => {
     await group.expectNow(resolve('none', {}), { value: false, variant: 'off' })
   })
 
+  test('is off without a user at 0% of a vendor algorithm, and leaves other rollouts to fall through', async () => {
+    const { send, client } = await startBalanced()
+    const cases = ['flagd', 'goff'].flatMap((algorithm) => {
+      const at = (weight: number) => ({
+        rollout: {
+          algorithm,
+          weights: [
+            { variation: 'on', weight },
+            { variation: 'off', weight: 10_000 - weight },
+          ],
+        },
+      })
+      return [
+        [{ fallthrough: at(0) }, false],
+        [{ fallthrough: at(0), variations: { on: true, off: false } }, false],
+        [{ fallthrough: at(0), variations: { on: 'new', off: 'old' }, offVariation: 'off' }, 'old'],
+        [{ fallthrough: at(5_000) }, null],
+        [{ fallthrough: at(10_000) }, null],
+        [{ rules: [{ if: { all: [] }, serve: at(0) }], fallthrough: { variation: 'on' } }, true],
+      ] as const
+    })
+    for (const [index, [settings]] of cases.entries()) await send('PUT', `/flags/f${index}`, { ...on, ...settings })
+    const group = await ClientGroup.start(client)
+    await group.expectSoon(status, { state: 'ready' })
+    await group.expectNow(route('/provider/start'), { started: true })
+    for (const [index, [, value]] of cases.entries())
+      await group.expectNow(async (service) => (await service.evaluate(`f${index}`)).value ?? null, value)
+    await group.expectNow(resolve('f0', {}), { value: false, variant: 'off' })
+  })
+
   test('fails to start with a rejected key, which the client names', async () => {
     const { client } = await startBalanced()
     const group = await ClientGroup.start({ ...client, apiKey: 'wrong' })

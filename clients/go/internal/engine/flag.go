@@ -234,7 +234,7 @@ func (fc *flagCompiler) defaultRule(reason string) step {
 
 func (fc *flagCompiler) serve(s serve, reason, ruleID string) step {
 	if s.Rollout != nil {
-		return fc.rollout(s.Rollout, ruleID)
+		return fc.rollout(s.Rollout, reason, ruleID)
 	}
 	if s.Variation == nil || *s.Variation == newerSchema {
 		return fc.leaveToNode()

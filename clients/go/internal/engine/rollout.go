@@ -71,7 +71,7 @@ func (s *schedule) withoutSubject(bucket float64) *Outcome {
 	return served.unsplit
 }
 
-func (fc *flagCompiler) rollout(r *rollout, ruleID string) step {
+func (fc *flagCompiler) rollout(r *rollout, reason, ruleID string) step {
 	b := compileBuckets(r.bucketing, fc.Key, fc.builder.clock)
 	if b == nil {
 		return fc.leaveToNode()
@@ -94,6 +94,7 @@ func (fc *flagCompiler) rollout(r *rollout, ruleID string) step {
 	for _, planned := range r.Schedule {
 		s.stages, s.starts = append(s.stages, sharesOf(planned.Weights)), s.starts.with(planned.At)
 	}
+	off := fc.off("DEFAULT")
 	return func(c Context, _ *memo) *Outcome {
 		switch subject, ok := b.subject(c); {
 		case ok:
@@ -102,6 +103,12 @@ func (fc *flagCompiler) rollout(r *rollout, ruleID string) step {
 			return s.withoutSubject(0)
 		case b.withoutSubject == lastWeight:
 			return s.withoutSubject(math.Inf(1))
+		case reason != "TARGETING_MATCH":
+			// After the fallthrough comes the caller's default, which could turn on a flag at 0%.
+			served := s.withoutSubject(0)
+			if served.ErrorCode == "" && !served.SubjectMissing && (served.Variation == off.Variation || served.Value == false) {
+				return served
+			}
 		}
 		return nil
 	}

@@ -40,6 +40,8 @@ export interface ServeFrame {
   /** The reason for a fixed variation. Rollouts use SPLIT. */
   readonly reason: Reason
   readonly ruleId?: string
+  /** Only for the fallthrough. */
+  readonly offVariation?: string | undefined
 }
 
 /** Creates the result for a variation. Throws CompileError if the flag does not have it. */
@@ -189,7 +191,7 @@ function compileRollout(rollout: Rollout, frame: ServeFrame, flag: FlagDeps, com
   const { buckets, allocations } = parts
   noteClock(compilation, buckets)
   if (allocations.length > 1) compilation.changesOnSchedule = true
-  const serve = servingShares(rollout, at, buckets, allocations)
+  const serve = servingShares(rollout, frame, at, buckets, allocations)
   if (isCompared(rollout, flag.experiment)) {
     compilation.exposing.push({ ...buckets, serve })
     loadedLibrary('splits')?.noteSplits(rollout, flag.key, buckets, allocations)
@@ -206,6 +208,7 @@ const missingSubject = {
 
 function servingShares(
   { bucketBy = 'targetingKey', curve }: Rollout,
+  { reason, offVariation }: ServeFrame,
   at: string,
   buckets: Buckets,
   allocations: readonly Allocation<Share>[],
@@ -217,16 +220,20 @@ function servingShares(
     const next = linear ? allocations[index + 1] : undefined
     const subject = buckets.subject(context, nowMs)
     if (subject === undefined) {
-      if (trace) {
-        const details = `the subject is missing, so ${missingSubject[buckets.withoutSubject]} applies`
-        trace.push({ kind: 'rollout', at, subject: attributesText(bucketBy), outcome: null, details })
-      }
-      if (buckets.withoutSubject === 'fallthrough') return undefined
       const first = shareAt(allocation, next, 0, nowMs)
-      const served = buckets.withoutSubject === 'firstWeight' ? first : allocation.shares.length - 1
+      const served = buckets.withoutSubject === 'lastWeight' ? allocation.shares.length - 1 : first
       const share = allocation.shares[served] as Share
       // If every subject gets this share, as at 0%, then none is needed.
       const isForAll = served === first && served === shareAt(allocation, next, lastBucket, nowMs)
+      // After the fallthrough comes the caller's default, which could turn on a flag at 0%.
+      const isOff = share.evaluation && (share.variation === offVariation || share.evaluation.value === false)
+      const staysOff = buckets.withoutSubject === 'fallthrough' && reason !== 'TARGETING_MATCH' && isForAll && isOff
+      if (trace) {
+        const applied = staysOff ? 'the only weight' : missingSubject[buckets.withoutSubject]
+        const details = `the subject is missing, so ${applied} applies`
+        trace.push({ kind: 'rollout', at, subject: attributesText(bucketBy), outcome: null, details })
+      }
+      if (buckets.withoutSubject === 'fallthrough' && !staysOff) return undefined
       return isForAll ? forAll(share) : withoutSubject(share)
     }
     const bucket = buckets.bucket(subject)

@@ -1,6 +1,7 @@
 import math
 from bisect import bisect_right
 from collections.abc import Callable
+from contextlib import suppress
 from dataclasses import dataclass, replace
 from itertools import accumulate
 from typing import Any, Final, TypeAlias
@@ -181,11 +182,11 @@ class FlagCompiler(ConditionCompiler):
         if "rollout" not in serve:
             return self.leave_to_node(", ".join(serve))
         try:
-            return self._rollout(serve["rollout"], rule_id)
+            return self._rollout(serve["rollout"], reason, rule_id)
         except ValueError as error:
             return self.leave_to_node(error)
 
-    def _rollout(self, rollout: dict[str, Any], rule_id: str | None) -> _Step:
+    def _rollout(self, rollout: dict[str, Any], reason: Reason, rule_id: str | None) -> _Step:
         clock = self.resolver.clock
         subject, bucket, without_subject = compile_buckets(rollout, self._key, clock)
         is_compared = "experiment" in self._definition or not {"guards", "bandit", "waitingSteps"}.isdisjoint(rollout)
@@ -200,18 +201,25 @@ class FlagCompiler(ConditionCompiler):
         ]
         only = stages[0] if len(stages) == 1 else None
         current = _schedule(stages, _starts(rollout.get("schedule", [])), rollout.get("curve") == "linear", clock)
+        off_variation = self._definition.get("offVariation")
 
         def serve(context: Context, memo: Memo) -> Outcome | None:
             stage, text = only or current(), subject(context)
             if text is not None:
                 return stage.split[bisect_right(stage.ends, bucket(text))](context, memo)
-            if without_subject == "fallthrough":
-                return None
             first = bisect_right(stage.ends, 0)
-            served = first if without_subject == "first" else len(stage.ends)
+            served = len(stage.ends) if without_subject == "last" else first
             # If every subject gets this share, as at 0%, then none is needed.
             is_for_all = served == first == bisect_right(stage.ends, _LAST_BUCKET)
-            return (stage.for_all if is_for_all else stage.unsplit)[served](context, memo)
+            if without_subject != "fallthrough":
+                return (stage.for_all if is_for_all else stage.unsplit)[served](context, memo)
+            if is_for_all and reason != "TARGETING_MATCH":
+                # After the fallthrough comes the caller's default, which could turn on a flag at 0%.
+                with suppress(InvalidFlagError):
+                    outcome = stage.for_all[served](context, memo)
+                    if outcome.evaluation.variation == off_variation or outcome.evaluation.value is False:
+                        return outcome
+            return None
 
         return serve
 

@@ -154,7 +154,9 @@ final class FlagCompiler {
 
     private Step serve(JsonObject serve, String reason, String ruleId) {
         if (serve.has("rollout")) {
-            return new Rollout(Json.object(serve, "rollout"), ruleId, definition.has("experiment"), outcomes, clock);
+            var rollout =
+                    new Rollout(Json.object(serve, "rollout"), ruleId, definition.has("experiment"), outcomes, clock);
+            return reason.equals("TARGETING_MATCH") ? rollout : rollout.stayingOff(offVariation);
         }
         String variation = Json.text(serve, "variation", NEWER_SCHEMA);
         boolean isUnknown =

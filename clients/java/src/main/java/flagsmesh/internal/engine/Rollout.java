@@ -59,6 +59,18 @@ final class Rollout implements Flag.Step {
         };
     }
 
+    /** For the fallthrough. After it comes the caller's default, which could turn on a flag at 0%. */
+    Flag.Step stayingOff(String offVariation) {
+        return (context, memo) -> {
+            Outcome outcome = decide(context, memo);
+            if (outcome != null) return outcome;
+            Outcome first = withoutSubject(shareOf(0));
+            var served = first.evaluation();
+            if (served.errorCode() != null || served.subjectMissing()) return null;
+            return served.variation().equals(offVariation) || Boolean.FALSE.equals(served.value()) ? first : null;
+        };
+    }
+
     /** If every subject gets this share, as at 0%, then none is needed. */
     @SuppressWarnings("PMD.CompareObjectsWithEquals") // Two shares can be equal.
     private Outcome withoutSubject(Share served) {
