@@ -24,7 +24,11 @@ const (
 	waitingBytesMax = 64 << 20
 	reportTimeout   = 2 * time.Second
 	reportRetry     = 2 * time.Second
+	rejectionsMax   = 3
 )
+
+// probeReport is a report that every node accepts without counting anything.
+var probeReport = request{path: "/track", timeout: reportTimeout, body: []byte(`{"events":[{}]}`), isReport: true}
 
 type event struct {
 	Event    string    `json:"event"`
@@ -59,14 +63,14 @@ type reporter struct {
 
 	sending     chan struct{} // A lock for the next two fields, for which a caller can stop waiting.
 	sequence    int
-	unconfirmed []request
+	unconfirmed map[string][]request // By path.
 }
 
 func newReporter(t *transport, tallies *engine.Tallies, n *nodes) *reporter {
 	return &reporter{
 		transport: t, tallies: tallies, nodes: n, log: t.options.Logger,
 		name: fmt.Sprintf("%x", rand.Uint64()), seed: maphash.MakeSeed(),
-		due: make(chan struct{}, 1), sending: make(chan struct{}, 1),
+		due: make(chan struct{}, 1), sending: make(chan struct{}, 1), unconfirmed: map[string][]request{},
 	}
 }
 
@@ -156,13 +160,23 @@ func (r *reporter) flush(ctx context.Context) error {
 	case <-ctx.Done():
 		return ctx.Err()
 	}
-	// During an outage, the counts stay in their counters, and the events in their limited queue.
-	if err := r.sendUnconfirmed(ctx); err != nil {
+	if err := r.flushPath(ctx, "/usage", r.prepareCounts); err != nil {
 		return err
 	}
-	r.prepareCounts()
-	r.prepareEvents()
-	return r.sendUnconfirmed(ctx)
+	if err := r.flushPath(ctx, "/track", r.prepareEvents); err != nil {
+		return err
+	}
+	r.err.Store(nil)
+	return nil
+}
+
+func (r *reporter) flushPath(ctx context.Context, path string, prepare func()) error {
+	// During an outage, the counts stay in their counters, and the events in their limited queue.
+	if err := r.sendUnconfirmed(ctx, path); err != nil {
+		return err
+	}
+	prepare()
+	return r.sendUnconfirmed(ctx, path)
 }
 
 func (r *reporter) prepareCounts() {
@@ -195,29 +209,40 @@ func (r *reporter) prepare(path string, report map[string]any) {
 	// Reports contain only strings, integers and valid JSON.
 	body, _ := json.Marshal(report)
 	r.sequence++
-	r.unconfirmed = append(r.unconfirmed, request{path: path, timeout: reportTimeout, body: body})
+	r.unconfirmed[path] = append(r.unconfirmed[path], request{path: path, timeout: reportTimeout, body: body, isReport: true})
 }
 
-func (r *reporter) sendUnconfirmed(ctx context.Context) error {
-	for len(r.unconfirmed) > 0 {
-		var result struct{ Errors []any }
-		err := r.nodes.atAny(ctx, func(node string) error {
-			_, err := r.transport.send(ctx, node, r.unconfirmed[0], &result)
-			return err
-		})
-		switch {
-		case isRefusedContent(err):
-			r.log.Warn("dropped a report that the node rejects", "error", err)
-		case err != nil:
+func (r *reporter) sendUnconfirmed(ctx context.Context, path string) error {
+	for len(r.unconfirmed[path]) > 0 {
+		err := r.nodes.atAny(ctx, func(node string) error { return r.deliver(ctx, node, r.unconfirmed[path][0]) })
+		if err != nil {
 			if ctx.Err() == nil {
 				r.fail(err)
 			}
 			return err
-		case len(result.Errors) > 0:
+		}
+		r.unconfirmed[path] = slices.Delete(r.unconfirmed[path], 0, 1)
+	}
+	return nil
+}
+
+// deliver only counts a rejection while a node accepts the probe, because it may come from a broken proxy.
+func (r *reporter) deliver(ctx context.Context, node string, report request) error {
+	for attempt := 1; ; attempt++ {
+		var result struct{ Errors []any }
+		_, err := r.transport.send(ctx, node, report, &result)
+		if len(result.Errors) > 0 {
 			r.log.Warn("the node rejected invalid events", "errors", result.Errors)
 		}
-		r.unconfirmed = slices.Delete(r.unconfirmed, 0, 1)
+		if !isRefusedContent(err) {
+			return err
+		}
+		if attempt == rejectionsMax {
+			r.log.Warn("dropped a rejected report", "error", err)
+			return nil
+		}
+		if _, err := r.transport.send(ctx, node, probeReport, nil); err != nil {
+			return err
+		}
 	}
-	r.err.Store(nil)
-	return nil
 }

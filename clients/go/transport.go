@@ -54,6 +54,8 @@ type request struct {
 	timeout time.Duration // The time without progress after which the request fails.
 	body    []byte
 	headers map[string]string
+	// Nodes confirm a report with 202, so any other success comes from a proxy.
+	isReport bool
 }
 
 // response is an open response. Reading fails if no data arrives within the timeout.
@@ -150,7 +152,8 @@ func (t *transport) open(ctx context.Context, node string, r request) (*response
 		cancel(nil)
 		return nil, err
 	}
-	if opened.StatusCode < 300 || (opened.StatusCode == http.StatusNotModified && r.body == nil) {
+	isSuccess := opened.StatusCode == http.StatusAccepted || (opened.StatusCode < 300 && !r.isReport)
+	if isSuccess || (opened.StatusCode == http.StatusNotModified && r.body == nil) {
 		return opened, nil
 	}
 	defer opened.Close()

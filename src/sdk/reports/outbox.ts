@@ -53,7 +53,7 @@ export class Outbox {
     const { onDone, onDelay, onRejected } = this.#deps
     try {
       for (let [report] = this.fill(1); report; [report] = this.fill(1)) {
-        const rejection = await send(api, node, this.#path, report)
+        const rejection = await deliver(api, node, this.#path, report)
         this.reports.shift()
         this.#failures = 0
         this.failure = undefined
@@ -72,23 +72,35 @@ export class Outbox {
   }
 }
 
+/** Attempts before a rejected report is dropped. */
+const rejectionsMax = 3
+/** A report that every node accepts without counting anything. */
+const probe = '{"events":[{}]}'
+
 /**
- * Sends a report. Returns the reason if the node rejects the content, because a retry would fail too. Throws for any
- * other failure, which may come from a proxy.
+ * Returns the reason if events are lost, and throws if the report needs a retry. A rejection may come from a broken
+ * proxy, so it only counts while a node accepts the probe.
  */
-function send(api: NodeApi, node: string, path: string, body: Report): Promise<string | undefined> {
+async function deliver(api: NodeApi, node: string, path: string, body: Report): Promise<string | undefined> {
+  for (let attempt = 1; ; attempt++) {
+    const { rejected, malformed = 0, errors = [] } = await send(api, node, path, body)
+    if (!rejected) return malformed > 0 ? `${malformed} events are invalid: ${JSON.stringify(errors[0])}.` : undefined
+    if (attempt === rejectionsMax) return `Reports are lost: ${rejected.message}`
+    if ((await send(api, node, '/track', probe)).rejected) throw rejected
+  }
+}
+
+function send(api: NodeApi, node: string, path: string, body: Report): Promise<ReceivedResponse> {
   return api.ask(node, { path, body }, async (response) => {
-    const { status } = response
-    if ([400, 413, 422].includes(status)) return `Reports are lost: ${(await rejection(node, response)).message}`
-    if (!response.ok) throw await rejection(node, response)
-    const text = await response.text()
-    if (status !== 202 && text[0] !== '{') throw new FlagsClientError('MALFORMED', `${node} is not a node.`)
-    const { malformed = 0, errors = [] }: ReceivedResponse = objectIn(text)
-    return malformed > 0 ? `${malformed} events are invalid: ${JSON.stringify(errors[0])}.` : undefined
+    if (response.status === 202) return objectIn(await response.text())
+    const rejected = await rejection(node, response)
+    if ([400, 413, 422].includes(response.status)) return { rejected }
+    throw rejected
   })
 }
 
 interface ReceivedResponse {
+  readonly rejected?: FlagsClientError
   readonly malformed?: number
   readonly errors?: readonly unknown[]
 }

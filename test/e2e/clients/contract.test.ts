@@ -293,6 +293,41 @@ describe('a client', () => {
     }
   })
 
+  test('keeps reports that a proxy answers itself, unless it only rejects that report', async () => {
+    const { balancer, send, client, experiment } = await startBalanced()
+    await send('PUT', '/flags/half', half)
+    const group = await ClientGroup.start(client)
+    await group.expectSoon(status, { state: 'ready' })
+    let outcomes = 0
+    const buy = async (service: ClientService) => {
+      const user = { targetingKey: `user-${outcomes++}` }
+      await service.evaluate('half', user)
+      await service.track('buy', user, 1)
+    }
+    const hasError = async (service: ClientService) => /\/\/127/.test((await service.status()).error)
+    for (const [code, page] of [
+      [400, '<html>'],
+      [200, '{}'],
+    ] as const) {
+      balancer.intercepts = ({ url = '' }, response) => url.startsWith('/track') && !!response.writeHead(code).end(page)
+      await group.each(buy)
+      await group.expectSoon(hasError, true)
+      // Counts do not wait for events.
+      await group.each(buy)
+      await expect.poll(() => send('GET', '/flags/half/usage')).toMatchObject({ evaluations: outcomes })
+      balancer.intercepts = () => false
+      await expect.poll(experiment).toMatchObject({ outcomes })
+      await group.expectSoon(hasError, false)
+    }
+
+    balancer.intercepts = ({ url = '', headers }, response) =>
+      url.startsWith('/track') && Number(headers['content-length']) > 2_000 && !!response.writeHead(413).end('<html>')
+    await group.each((service) => service.track('buy', { ...ann, cart: ids(100) }, 1))
+    await group.expectSoon(({ log }) => log(), expect.stringMatching(/(dropped|lost).* 413/))
+    await group.each(buy)
+    await expect.poll(experiment).toMatchObject({ outcomes })
+  })
+
   test('evaluates JsonLogic, keeps its results without a node, and shares no object between callers', async () => {
     const { mesh, send, client } = await startBalanced()
     const forPlan = (plan: string) => send('PUT', '/flags/menu', computedPlan(plan))

@@ -22,6 +22,9 @@ _REMEMBERED_EXPOSURES_MAX: Final = 50_000
 """Beyond it, the client reports exposures again. Nodes count each once."""
 _TIMEOUT_SECONDS: Final = 2
 _RETRY_SECONDS: Final = 2
+_REJECTIONS_MAX: Final = 3
+_PROBE: Final = Request("/track", _TIMEOUT_SECONDS, '{"events":[{}]}', is_report=True)
+"""A report that every node accepts without counting anything."""
 
 
 class Reporter:
@@ -37,7 +40,7 @@ class Reporter:
         self._events: deque[str] = deque(maxlen=_WAITING_EVENTS_MAX)
         self._exposures: set[tuple[str, str | None, object]] = set()
         self._is_overflowing = False
-        self._unconfirmed: Request | None = None
+        self._unconfirmed: dict[str, Request] = {}
         self._sending = threading.Lock()
         self._due, self._stopped = threading.Event(), threading.Event()
         self.error: NodeError | None = None
@@ -92,7 +95,7 @@ class Reporter:
     def flush(self) -> None:
         """Sends everything that exists at its start. Raises NodeError."""
         with self._sending:
-            self._send_unconfirmed()
+            self._send_unconfirmed("/usage")
             tallies = [(name, tally) for name, tally in self._tallies.copy().items() if tally.count > tally.reported]
             for start in range(0, len(tallies), _COUNTS_PER_REPORT):
                 counts = []
@@ -101,6 +104,7 @@ class Reporter:
                     tally.reported += count
                     counts.append({"flag": flag, "variation": variation, "reason": reason, "count": count})
                 self._send("/usage", json.dumps({"client": self._name, "sequence": self._sequence, "counts": counts}))
+            self._send_unconfirmed("/track")
             remaining = len(self._events)
             while remaining > 0 and (events := self._take_events()):
                 remaining -= len(events)
@@ -118,18 +122,26 @@ class Reporter:
 
     def _send(self, path: str, body: str) -> None:
         self._sequence += 1
-        self._unconfirmed = Request(path, _TIMEOUT_SECONDS, body)
-        self._send_unconfirmed()
+        self._unconfirmed[path] = Request(path, _TIMEOUT_SECONDS, body, is_report=True)
+        self._send_unconfirmed(path)
 
-    def _send_unconfirmed(self) -> None:
-        if (report := self._unconfirmed) is None:
-            return
-        try:
-            _, response = self._nodes.at_any(lambda node: self._transport.send(node, report))
-            if response.get("malformed"):
-                log.warning("the node rejected invalid events: %s", response.get("errors"))
-        except NodeError as error:
-            if error.status not in (400, 413, 422):
-                raise
-            log.warning("dropped a report that the node rejects: %s", error)
-        self._unconfirmed = None
+    def _send_unconfirmed(self, path: str) -> None:
+        if report := self._unconfirmed.get(path):
+            self._nodes.at_any(lambda node: self._deliver(node, report))
+            del self._unconfirmed[path]
+
+    def _deliver(self, node: str, report: Request) -> None:
+        """A rejection may come from a broken proxy, so it only counts while a node accepts the probe."""
+        for attempt in range(1, _REJECTIONS_MAX + 1):
+            try:
+                _, response = self._transport.send(node, report)
+                if response.get("malformed"):
+                    log.warning("the node rejected invalid events: %s", response.get("errors"))
+                return
+            except NodeError as error:
+                if error.status not in (400, 413, 422):
+                    raise
+                if attempt == _REJECTIONS_MAX:
+                    log.warning("dropped a rejected report: %s", error)
+                else:
+                    self._transport.send(node, _PROBE)

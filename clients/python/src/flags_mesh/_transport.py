@@ -41,6 +41,8 @@ class Request(NamedTuple):
     """Seconds without progress."""
     body: str | None = None
     headers: Mapping[str, str] = {}
+    is_report: bool = False
+    """Nodes confirm a report with 202, so any other success comes from a proxy."""
 
 
 class Stream(NamedTuple):
@@ -232,7 +234,8 @@ class Transport:
         body = request.body.encode() if request.body else None
         connection.request("POST" if body else "GET", target, body, headers)
         response = connection.getresponse()
-        if response.status < 300 or (response.status == 304 and not body):
+        is_success = response.status == 202 if request.is_report else response.status < 300
+        if is_success or (response.status == 304 and not body):
             return response
         detail, retry_after = "", response.headers.get("retry-after", "")
         with response, suppress(ValueError, KeyError, TypeError):

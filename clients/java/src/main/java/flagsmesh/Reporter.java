@@ -28,6 +28,9 @@ final class Reporter {
 
     private static final long TIMEOUT_MS = 2_000;
     private static final long RETRY_MS = 2_000;
+    private static final int REJECTIONS_MAX = 3;
+    /** A report that every node accepts without counting anything. */
+    private static final Request PROBE = new Request("/track", TIMEOUT_MS, "{\"events\":[{}]}");
 
     private record Exposure(Outcome outcome, String subject) {}
 
@@ -41,7 +44,8 @@ final class Reporter {
     private final AtomicLong waitingCharacters = new AtomicLong();
     private final AtomicBoolean isOverflowing = new AtomicBoolean();
     private final Semaphore due = new Semaphore(0);
-    private final Queue<Request> unconfirmed = new ArrayDeque<>();
+    private final Queue<Request> unconfirmedCounts = new ArrayDeque<>();
+    private final Queue<Request> unconfirmedEvents = new ArrayDeque<>();
     private String name;
     private long sequence;
     volatile NodeException error;
@@ -87,10 +91,12 @@ final class Reporter {
     synchronized NodeException flush() {
         try {
             // During an outage, the counts stay in their counters, and the events in their limited queue.
-            sendUnconfirmed();
+            sendAll(unconfirmedCounts);
             prepareCounts();
+            sendAll(unconfirmedCounts);
+            sendAll(unconfirmedEvents);
             prepareEvents();
-            sendUnconfirmed();
+            sendAll(unconfirmedEvents);
             error = null;
         } catch (NodeException cause) {
             fail(cause);
@@ -114,7 +120,7 @@ final class Reporter {
         for (int start = 0; start < rows.size(); start += COUNTS_PER_REPORT) {
             var counts = rows.subList(start, Math.min(rows.size(), start + COUNTS_PER_REPORT));
             String body = Json.GSON.toJson(Map.of("client", name(), "sequence", sequence++, "counts", counts));
-            unconfirmed.add(new Request("/usage", TIMEOUT_MS, body));
+            unconfirmedCounts.add(new Request("/usage", TIMEOUT_MS, body));
         }
     }
 
@@ -128,7 +134,7 @@ final class Reporter {
                 batch.add(event);
                 remaining -= event.length();
             }
-            unconfirmed.add(new Request("/track", TIMEOUT_MS, batch.toString()));
+            unconfirmedEvents.add(new Request("/track", TIMEOUT_MS, batch.toString()));
         }
         isOverflowing.set(false);
     }
@@ -139,18 +145,33 @@ final class Reporter {
         return event;
     }
 
-    private void sendUnconfirmed() throws NodeException {
+    private void sendAll(Queue<Request> unconfirmed) throws NodeException {
         while (!unconfirmed.isEmpty()) {
-            try {
-                JsonObject result = nodes.atAny(node -> transport.send(node, unconfirmed.element()))
-                        .json();
-                if (Json.number(result, "malformed", 0) > 0)
-                    Log.warn("the node rejected invalid events", result.get("errors"));
-            } catch (NodeException cause) {
-                if (!cause.isRefusedContent()) throw cause;
-                Log.warn("dropped a report that the node rejects", cause.getMessage());
-            }
+            JsonObject result = nodes.atAny(node -> deliver(node, unconfirmed.element()));
+            if (Json.number(result, "malformed", 0) > 0)
+                Log.warn("the node rejected invalid events", result.get("errors"));
             unconfirmed.remove();
         }
+    }
+
+    /** A rejection may come from a broken proxy, so it only counts while a node accepts the probe. */
+    private JsonObject deliver(String node, Request report) throws NodeException {
+        for (int attempt = 1; attempt <= REJECTIONS_MAX; attempt++) {
+            try {
+                return send(node, report);
+            } catch (NodeException cause) {
+                if (!cause.isRefusedContent()) throw cause;
+                if (attempt == REJECTIONS_MAX) Log.warn("dropped a rejected report", cause.getMessage());
+                else send(node, PROBE);
+            }
+        }
+        return new JsonObject();
+    }
+
+    /** Nodes confirm a report with 202, so any other success comes from a proxy. */
+    private JsonObject send(String node, Request report) throws NodeException {
+        var answer = transport.send(node, report);
+        if (answer.status() != 202) throw new NodeException(node + " is not a node.", answer.status(), 0);
+        return answer.json();
     }
 }

@@ -56,7 +56,7 @@ final class Transport {
         }
     }
 
-    record Answer(HttpHeaders headers, JsonObject json) {
+    record Answer(int status, HttpHeaders headers, JsonObject json) {
         boolean isStale() {
             return headers.firstValue("flags-stale").isPresent();
         }
@@ -89,7 +89,7 @@ final class Transport {
 
     Answer send(String node, Request request) throws NodeException {
         try (Response response = open(node, request)) {
-            return new Answer(response.headers, response.json());
+            return new Answer(response.status, response.headers, response.json());
         } catch (IOException | RuntimeException error) {
             throw NodeException.of(node, error);
         }

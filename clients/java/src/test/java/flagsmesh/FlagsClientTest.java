@@ -157,7 +157,7 @@ class FlagsClientTest {
         var proxy = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         proxy.createContext("/", exchange -> {
             requests.add(exchange.getRequestURI().getPath());
-            exchange.sendResponseHeaders(200, 0);
+            exchange.sendResponseHeaders(exchange.getRequestMethod().equals("POST") ? 202 : 200, 0);
             if (exchange.getRequestURI().getPath().equals("/stream")) return;
             exchange.getResponseBody().write(Values.utf8("{\"root\": \"\", \"flags\": []}"));
             exchange.close();
