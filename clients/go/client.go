@@ -68,6 +68,7 @@ func Connect(ctx context.Context, options Options) (*Client, error) {
 		return nil, err
 	}
 	s, t := newStore(options.Logger), newTransport(options)
+	s.listeners.isServerless = options.Serverless
 	if options.Cache != "" {
 		if err := s.restore(options.Cache, options); err != nil && !errors.Is(err, fs.ErrNotExist) {
 			options.Logger.Warn("cannot read the cache of flags", "path", options.Cache, "error", err)
@@ -276,10 +277,10 @@ func (c *Client) track(e event) {
 	}
 }
 
-// OnChange calls listener with the keys of changed flags until stop is called. Later changes wait for its return.
+// OnChange calls listener with the keys of changed flags until stop is called. Later changes wait up to 2 s for it.
 func (c *Client) OnChange(listener func(keys []string)) (stop func()) {
-	c.store.listeners.Store(&listener, nil)
-	return func() { c.store.listeners.Delete(&listener) }
+	c.store.listeners.all.Store(&listener, nil)
+	return func() { c.store.listeners.all.Delete(&listener) }
 }
 
 // State is the condition of a client.
@@ -314,8 +315,8 @@ func (c *Client) Status() Status {
 	slices.Sort(status.RemoteFlags)
 	if c.follower != nil {
 		last := c.follower.published.Load()
-		listenerFailure, _ := c.store.listenerFailure.Load().(string)
-		status.Node, status.Warning = c.follower.nodes.current(), cmp.Or(last.Warning, listenerFailure)
+		blocked, failure := c.store.listeners.warnings()
+		status.Node, status.Warning = c.follower.nodes.current(), cmp.Or(blocked, last.Warning, failure)
 		status.Err = cmp.Or(last.err, c.remote.lastError(), c.reporter.lastError())
 	}
 	return status

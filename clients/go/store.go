@@ -6,8 +6,6 @@ import (
 	"fmt"
 	"log/slog"
 	"maps"
-	"slices"
-	"sync"
 	"sync/atomic"
 	"time"
 
@@ -46,14 +44,12 @@ type snapshot struct {
 type store struct {
 	current   atomic.Pointer[snapshot]
 	tallies   engine.Tallies
-	listeners sync.Map // The keys have the type *func([]string).
+	listeners listeners
 	log       *slog.Logger
-	// listenerFailure is a string that describes a failure during the last change.
-	listenerFailure atomic.Value
 }
 
 func newStore(log *slog.Logger) *store {
-	s := &store{log: log}
+	s := &store{log: log, listeners: listeners{log: log}}
 	s.current.Store(&snapshot{Ruleset: engine.NewRuleset(&s.tallies, func() int64 { return time.Now().UnixMilli() })})
 	return s
 }
@@ -74,13 +70,7 @@ func (s *store) take(content []byte) error {
 	ruleset, keys := held.With(d.appliedTo(held.Definitions))
 	s.current.Store(&snapshot{ruleset, d.origin})
 	if len(keys) > 0 {
-		s.listenerFailure.Store("")
-		for listener := range s.listeners.Range {
-			if err := isolate(func() { (*listener.(*func([]string)))(slices.Clone(keys)) }); err != nil {
-				s.listenerFailure.Store("A listener failed: " + err.Error())
-				s.log.Warn("a listener failed", "error", err)
-			}
-		}
+		s.listeners.notify(keys)
 	}
 	return nil
 }

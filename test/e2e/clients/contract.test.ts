@@ -108,6 +108,32 @@ describe('a client', () => {
     await group.expectNow((service) => service.valuesOf('one-export'), ['true'])
   })
 
+  // In JavaScript, a blocked listener stops the whole program.
+  const threadedLanguages = contractLanguages.filter((language) => !['typescript', 'remote'].includes(language))
+  test.runIf(threadedLanguages.length > 0)('follows changes and closes while a listener is blocked', async () => {
+    const { send, client, run } = await startBalanced()
+    const group = await ClientGroup.start(client, threadedLanguages)
+    const blocked = expect.stringContaining('listener is blocked')
+    await group.expectSoon(flag('pay'), { value: true })
+    await group.each(route('/fault/block'))
+    await send('PUT', '/flags/block', on)
+    await group.expectSoon(status, { warning: blocked })
+    await group.expectSoon(({ log }) => log(), blocked)
+    await send('PUT', '/flags/missed-export', on)
+    expect(await run('off', 'pay', '--wait')).toMatchObject({ code: 0 })
+    await group.expectNow(flag('pay'), { value: false })
+    const isNotified = (service: ClientService) => service.processesWith('missed-export', true) === service.clients
+    await group.expectNow(isNotified, false)
+
+    await group.each(route('/fault/unblock'))
+    await group.expectSoon(isNotified, true)
+    await group.expectSoon(async (service) => (await service.status()).warning || '', '')
+    await send('DELETE', '/flags/block')
+    await group.expectSoon(status, { warning: blocked })
+    await group.each(route('/close'))
+    await group.expectNow(status, { state: 'closed' })
+  })
+
   test('never goes back at a node that lacks writes, is stale there, and takes its switch-offs', async () => {
     const { mesh, balancer, send, client, moveClientsTo } = await startBalanced({ count: 3 })
     const keys = ['off-export', 'deleted-export', 'segment-export']

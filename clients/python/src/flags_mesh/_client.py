@@ -202,7 +202,7 @@ class FlagsClient:
         if session is None:
             return Status(state, root, None, None, None, remote_flags)
         error = session.follower.error or session.remote.error or session.reporter.error
-        warning = self._store.warning or self._store.listener_failure
+        warning = session.follower.notifier.warning or self._store.warning or self._store.listener_failure
         return Status(state, root, session.nodes.current, error, warning, remote_flags)
 
     def refresh(self) -> None:

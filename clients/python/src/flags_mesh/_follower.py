@@ -8,6 +8,7 @@ from contextlib import suppress
 from typing import Any, Final
 
 from ._nodes import ROUND_MIN, Nodes
+from ._notifier import Notifier
 from ._settings import Settings
 from ._store import Store, log
 from ._transport import NodeError, Request, Transport
@@ -38,6 +39,7 @@ class Follower:
         self._store = store
         self._transport = transport
         self._nodes = nodes
+        self.notifier = Notifier(store)
         self.error: NodeError | None = None
         self.settled = threading.Event()
         """Set when the client has flags of a node, or when waiting for them is useless."""
@@ -53,6 +55,7 @@ class Follower:
 
     def stop(self) -> None:
         self._stopped.set()
+        self.notifier.stop()
         self.settled.set()
 
     def say_goodbye(self, client_id: str) -> bool:
@@ -176,7 +179,12 @@ class Follower:
                 return None
             if document is not None:
                 self._store.take(document)
-            return self._store.position
+                if changed := self._store.ruleset.changed_flags:
+                    self.notifier.add(list(changed))
+            position = self._store.position
+        # Outside the lock, because a listener may call `refresh`.
+        self.notifier.wait()
+        return position
 
     def _finds_better_node(self) -> bool:
         if time.monotonic() < self._search_at:

@@ -41,6 +41,9 @@ class Session:
             return False
         if self._started.acquire(blocking=False):
             self.follower.settled.clear()
+            notifier = self.follower.notifier
+            notifier.thread = self._supervised("notifier", notifier.step, log.warning)
+            notifier.thread.start()
             self._following.start()
             self._supervised("reporter", self.reporter.step, self.reporter.fail).start()
         return True
@@ -68,7 +71,7 @@ class Session:
 
     @property
     def is_in_listener(self) -> bool:
-        return self._following is threading.current_thread()
+        return threading.current_thread() in (self._following, self.follower.notifier.thread)
 
     def close(self) -> None:
         self._closed.set()

@@ -43,10 +43,11 @@ class Store:
         self.ruleset = Ruleset(self._definitions_after(document), self.tallies, self.ruleset)
         self._scope = [document.get("namespace"), document.get("environment")]
         self.root, self.position = document["root"], document.get("position", _NO_POSITION)
-        if changed := self.ruleset.changed_flags:
-            self.listener_failure = None
-            for listener in list(self.listeners):
-                self._call(listener, list(changed))
+
+    def on_change(self, keys: list[str]) -> None:
+        self.listener_failure = None
+        for listener in list(self.listeners):
+            self._call(listener, list(keys))
 
     def on_contact(self) -> None:
         """Call it after each success and failure of a node, which can change the status."""

@@ -31,6 +31,7 @@ flags = FlagsClient.connect(
     serverless=options.get("serverless", False),
 )
 changed: list[str] = []
+unblocked = threading.Semaphore(0)
 app = FastAPI()
 
 
@@ -80,6 +81,16 @@ def close() -> None:
 @app.post("/fault/listener")
 def add_failing_listener() -> None:
     flags.on_change(lambda _: sys.exit("The database is down."))
+
+
+@app.post("/fault/block")
+def add_blocking_listener() -> None:
+    flags.on_change(lambda keys: "block" in keys and unblocked.acquire())
+
+
+@app.post("/fault/unblock")
+def unblock_listener() -> None:
+    unblocked.release()
 
 
 @app.post("/fault/{kind}")

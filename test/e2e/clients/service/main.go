@@ -9,6 +9,7 @@ import (
 	"net/http"
 	"os"
 	"runtime"
+	"slices"
 	"strings"
 	"time"
 
@@ -74,6 +75,19 @@ func main() {
 	route("/fault/listener", func(context.Context, body) any {
 		flags.OnChange(func([]string) { panic("the database is down") })
 		flags.OnChange(func([]string) { runtime.Goexit() })
+		return nil
+	})
+	unblocked := make(chan struct{})
+	route("/fault/block", func(context.Context, body) any {
+		flags.OnChange(func(keys []string) {
+			if slices.Contains(keys, "block") {
+				<-unblocked
+			}
+		})
+		return nil
+	})
+	route("/fault/unblock", func(context.Context, body) any {
+		unblocked <- struct{}{}
 		return nil
 	})
 	route("/track", func(_ context.Context, b body) any {

@@ -194,7 +194,7 @@ public final class FlagsClient implements AutoCloseable {
         }
     }
 
-    /** Calls the listener with the keys of changed flags. Later changes wait for it. The result removes it. */
+    /** Calls the listener with the keys of changed flags. Later changes wait up to 2 s. The result removes it. */
     public Runnable onChange(Consumer<List<String>> listener) {
         return store.listeners.add(listener);
     }
@@ -214,12 +214,14 @@ public final class FlagsClient implements AutoCloseable {
         List<String> remoteFlags = held.ruleset().remoteFlags();
         if (!isConnected())
             return new Status(isClosed.get() ? State.CLOSED : State.READY, held.root(), null, null, null, remoteFlags);
+        String warning = store.notifier.warning;
+        if (warning == null) warning = session.follower.warning;
         return new Status(
                 session.follower.state(),
                 held.root(),
                 session.nodes.current,
                 session.error(),
-                session.follower.warning == null ? store.listeners.failure : session.follower.warning,
+                warning == null ? store.listeners.failure : warning,
                 remoteFlags);
     }
 

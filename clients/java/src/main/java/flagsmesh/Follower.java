@@ -36,7 +36,7 @@ final class Follower {
     /** Opens when the client has flags of a node, or when waiting for them is useless. */
     final CountDownLatch settled = new CountDownLatch(1);
 
-    final Listeners<State> contactListeners = new Listeners<>();
+    final Listeners<State> contactListeners;
     final DiskCache cache;
     volatile NodeException error;
     volatile String warning;
@@ -56,6 +56,7 @@ final class Follower {
         this.store = store;
         this.transport = transport;
         this.nodes = nodes;
+        contactListeners = new Listeners<>(store.notifier, (earlier, later) -> later);
         cache = new DiskCache(settings, store);
         accepted =
                 ";schema=3;protocol=2;portable=true;goodbye=true;transient=" + settings.serverless() + ";client=" + id;

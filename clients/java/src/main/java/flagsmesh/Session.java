@@ -18,10 +18,12 @@ final class Session {
     final Reporter reporter;
     final RemoteEvaluator remote;
     private final Settings settings;
+    private final Notifier notifier;
     private final Threads threads = new Threads();
 
     Session(Settings settings, Store store) {
         this.settings = settings;
+        notifier = store.notifier;
         var transport = new Transport(settings, threads);
         nodes = new Nodes(settings);
         follower = new Follower(settings, store, transport, nodes);
@@ -32,6 +34,8 @@ final class Session {
     void start(long timeoutMs) {
         refresh();
         if (settings.serverless()) return;
+        notifier.hasThread = true;
+        supervise(notifier::step, failure -> Log.warn("cannot call listeners", failure.getCause()));
         supervise(() -> follower.step(threads.executor::isShutdown), follower::fail);
         supervise(() -> reporter.step(settings.reportIntervalMs()), reporter::fail);
         try {

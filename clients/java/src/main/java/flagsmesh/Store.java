@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 
 /** The flags of a client. One thread at a time changes them. */
 final class Store {
@@ -21,7 +22,8 @@ final class Store {
     record Snapshot(Ruleset ruleset, String root, String position) {}
 
     final Tallies tallies = new Tallies();
-    final Listeners<List<String>> listeners = new Listeners<>();
+    final Notifier notifier = new Notifier();
+    final Listeners<List<String>> listeners = new Listeners<>(notifier, Store::union);
     volatile Snapshot current;
 
     Store(LongSupplier clock) {
@@ -55,6 +57,10 @@ final class Store {
             }
         }
         return definitions;
+    }
+
+    private static List<String> union(List<String> earlier, List<String> later) {
+        return Stream.concat(earlier.stream(), later.stream()).distinct().toList();
     }
 
     private static String stampOf(JsonObject definition) {

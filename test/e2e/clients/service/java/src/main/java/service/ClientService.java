@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Semaphore;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -51,6 +52,7 @@ public class ClientService {
     }
 
     private final FlagsClient flags;
+    private final Semaphore unblocked = new Semaphore(0);
     private final ConfigurableApplicationContext spring;
     private final OpenFeatureAPI api = OpenFeatureAPI.getInstance();
     private final List<String> changed = new CopyOnWriteArrayList<>();
@@ -114,7 +116,7 @@ public class ClientService {
                 "state",
                 now.state().name().toLowerCase(Locale.ROOT),
                 "node",
-                now.node(),
+                String.valueOf(now.node()),
                 "error",
                 Objects.toString(now.error(), ""),
                 "warning",
@@ -145,6 +147,18 @@ public class ClientService {
     @SuppressWarnings("unchecked")
     private static <T extends Throwable> void throwUnchecked(Throwable error) throws T {
         throw (T) error;
+    }
+
+    @PostMapping("/fault/block")
+    void addBlockingListener() {
+        flags.onChange(keys -> {
+            if (keys.contains("block")) unblocked.acquireUninterruptibly();
+        });
+    }
+
+    @PostMapping("/fault/unblock")
+    void unblockListener() {
+        unblocked.release();
     }
 
     @PostMapping("/fault/interrupt")
