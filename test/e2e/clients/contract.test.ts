@@ -374,6 +374,14 @@ describe('a client', () => {
     await group.expectNow(flag('menu', { plan: 'pro' }), { value: true })
   })
 
+  test('tells a null attribute from a missing one when a node evaluates', async () => {
+    const { send, client } = await startBalanced()
+    await send('PUT', '/flags/menu', onlyIf({ jsonLogic: { in: ['plan', { missing: ['plan'] }] } }))
+    const group = await ClientGroup.start(client)
+    await group.expectSoon(flag('menu'), { value: true })
+    await group.expectNow(flag('menu', { ...ann, plan: null }), { value: false })
+  })
+
   test('evaluates despite refusals and a failed request, and runs imported rules without a node', async () => {
     const { mesh, balancer, send, client } = await startBalanced()
     await send('PUT', '/flags/menu', computedPlan('pro'))

@@ -88,9 +88,9 @@ def _warn_of(type_name: str) -> None:
 
 
 def context_json(context: Context) -> dict[str, Any]:
-    """Returns a context for a request. Omits missing attributes, because nodes reject a `targetingKey` of null."""
+    """Returns a context for a request. Omits a missing `targetingKey`, because nodes reject null there."""
     converted = to_json(context) | {"targetingKey": _key_json(context.get("targetingKey"))}
-    return {name: value for name, value in converted.items() if value is not None}
+    return {name: value for name, value in converted.items() if value is not None or name != "targetingKey"}
 
 
 def compile_attribute(name: str) -> Read:
