@@ -2,7 +2,7 @@
  * The level that this build reports to its peers. Raise it with each feature that only works if all nodes have it.
  * Versions cannot serve this purpose, because all builds between two releases report the same one.
  */
-export const featureLevel = 5
+export const featureLevel = 6
 
 /**
  * Features that nodes below `level` ignore or misread, with the effect at such a node. A write that uses one calls
@@ -22,6 +22,7 @@ export const leveledFeatures = {
   turns: { level: 5, effect: 'writes are not serialized, so concurrent ones can overwrite each other' },
   sharedClients: { level: 5, effect: 'clients behind a load balancer can count twice' },
   init: { level: 5, effect: 'the environments, protections and freezes of all namespaces have no effect' },
+  cutOffClients: { level: 6, effect: '--wait can miss clients that a proxy has cut off, or count closed ones' },
 } as const satisfies Record<string, { readonly level: number; readonly effect: string }>
 
 export type LeveledFeature = keyof typeof leveledFeatures

@@ -36,6 +36,12 @@ test('other writes and rejected ones do not name earlier members', async () => {
   expect(await run('key-pattern', '(')).toMatchObject({ code: 1, err: expect.not.stringContaining('earlier release') })
 })
 
+test('--wait warns that a 0.5.0 node can miscount its clients', async () => {
+  const run = await meshWith({ name: 'old', version: '0.5.0', featureLevel: 5, state: 'dead' })
+  const { err } = await run('off', 'a', '--wait', '--timeout', '1s')
+  expect(err).toContain('old (0.5.0) runs an earlier release, where --wait can miss clients')
+})
+
 test('a mesh of this release has no hint', async () => {
   const run = await meshWith({ featureLevel })
   expect((await run('members')).out).not.toContain('earlier release')

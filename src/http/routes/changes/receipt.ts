@@ -85,7 +85,7 @@ export function receiptRoute(
       { params: { key }, query: { namespace, environment, version: asked }, permissions },
       reply,
     ): Promise<Receipt> {
-      addWarning(reply, earlierMembersWarning(node, 'receipts'))
+      addWarning(reply, earlierMembersWarning(node, 'receipts') ?? earlierMembersWarning(node, 'cutOffClients'))
       const version =
         asked ?? catalog.flags.get(namespace, key)?.version ?? catalog.flags.history(namespace, key, 1)[0]?.version
       if (version === undefined) throw flagNotFound(key)
