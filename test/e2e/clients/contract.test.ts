@@ -108,6 +108,32 @@ describe('a client', () => {
     await group.expectNow((service) => service.valuesOf('one-export'), ['true'])
   })
 
+  // In JavaScript, a blocked listener stops the whole program.
+  const threadedLanguages = contractLanguages.filter((language) => !['typescript', 'remote'].includes(language))
+  test.runIf(threadedLanguages.length > 0)('follows changes and closes while a listener is blocked', async () => {
+    const { send, client, run } = await startBalanced()
+    const group = await ClientGroup.start(client, threadedLanguages)
+    const blocked = expect.stringContaining('listener is blocked')
+    await group.expectSoon(flag('pay'), { value: true })
+    await group.each(route('/fault/block'))
+    await send('PUT', '/flags/block', on)
+    await group.expectSoon(status, { warning: blocked })
+    await group.expectSoon(({ log }) => log(), blocked)
+    await send('PUT', '/flags/missed-export', on)
+    expect(await run('off', 'pay', '--wait')).toMatchObject({ code: 0 })
+    await group.expectNow(flag('pay'), { value: false })
+    const isNotified = (service: ClientService) => service.processesWith('missed-export', true) === service.clients
+    await group.expectNow(isNotified, false)
+
+    await group.each(route('/fault/unblock'))
+    await group.expectSoon(isNotified, true)
+    await group.expectSoon(async (service) => (await service.status()).warning || '', '')
+    await send('DELETE', '/flags/block')
+    await group.expectSoon(status, { warning: blocked })
+    await group.each(route('/close'))
+    await group.expectNow(status, { state: 'closed' })
+  })
+
   test('never goes back at a node that lacks writes, is stale there, and takes its switch-offs', async () => {
     const { mesh, balancer, send, client, moveClientsTo } = await startBalanced({ count: 3 })
     const keys = ['off-export', 'deleted-export', 'segment-export']
@@ -293,6 +319,41 @@ describe('a client', () => {
     }
   })
 
+  test('keeps reports that a proxy answers itself, unless it only rejects that report', async () => {
+    const { balancer, send, client, experiment } = await startBalanced()
+    await send('PUT', '/flags/half', half)
+    const group = await ClientGroup.start(client)
+    await group.expectSoon(status, { state: 'ready' })
+    let outcomes = 0
+    const buy = async (service: ClientService) => {
+      const user = { targetingKey: `user-${outcomes++}` }
+      await service.evaluate('half', user)
+      await service.track('buy', user, 1)
+    }
+    const hasError = async (service: ClientService) => /\/\/127/.test((await service.status()).error)
+    for (const [code, page] of [
+      [400, '<html>'],
+      [200, '{}'],
+    ] as const) {
+      balancer.intercepts = ({ url = '' }, response) => url.startsWith('/track') && !!response.writeHead(code).end(page)
+      await group.each(buy)
+      await group.expectSoon(hasError, true)
+      // Counts do not wait for events.
+      await group.each(buy)
+      await expect.poll(() => send('GET', '/flags/half/usage')).toMatchObject({ evaluations: outcomes })
+      balancer.intercepts = () => false
+      await expect.poll(experiment).toMatchObject({ outcomes })
+      await group.expectSoon(hasError, false)
+    }
+
+    balancer.intercepts = ({ url = '', headers }, response) =>
+      url.startsWith('/track') && Number(headers['content-length']) > 2_000 && !!response.writeHead(413).end('<html>')
+    await group.each((service) => service.track('buy', { ...ann, cart: ids(100) }, 1))
+    await group.expectSoon(({ log }) => log(), expect.stringMatching(/(dropped|lost).* 413/))
+    await group.each(buy)
+    await expect.poll(experiment).toMatchObject({ outcomes })
+  })
+
   test('evaluates JsonLogic, keeps its results without a node, and shares no object between callers', async () => {
     const { mesh, send, client } = await startBalanced()
     const forPlan = (plan: string) => send('PUT', '/flags/menu', computedPlan(plan))
@@ -311,6 +372,14 @@ describe('a client', () => {
     await mesh.node(0).end('SIGKILL')
     await group.expectSoon(status, { state: 'stale' })
     await group.expectNow(flag('menu', { plan: 'pro' }), { value: true })
+  })
+
+  test('tells a null attribute from a missing one when a node evaluates', async () => {
+    const { send, client } = await startBalanced()
+    await send('PUT', '/flags/menu', onlyIf({ jsonLogic: { in: ['plan', { missing: ['plan'] }] } }))
+    const group = await ClientGroup.start(client)
+    await group.expectSoon(flag('menu'), { value: true })
+    await group.expectNow(flag('menu', { ...ann, plan: null }), { value: false })
   })
 
   test('evaluates despite refusals and a failed request, and runs imported rules without a node', async () => {
@@ -428,6 +497,36 @@ describe('a provider of OpenFeature', () => {
       await group.expectNow(resolve(other, ann, type, value), { value, errorCode: 'TYPE_MISMATCH' })
     }
     await group.expectNow(resolve('none', {}), { value: false, variant: 'off' })
+  })
+
+  test('is off without a user at 0% of a vendor algorithm, and leaves other rollouts to fall through', async () => {
+    const { send, client } = await startBalanced()
+    const cases = ['flagd', 'goff'].flatMap((algorithm) => {
+      const at = (weight: number) => ({
+        rollout: {
+          algorithm,
+          weights: [
+            { variation: 'on', weight },
+            { variation: 'off', weight: 10_000 - weight },
+          ],
+        },
+      })
+      return [
+        [{ fallthrough: at(0) }, false],
+        [{ fallthrough: at(0), variations: { on: true, off: false } }, false],
+        [{ fallthrough: at(0), variations: { on: 'new', off: 'old' }, offVariation: 'off' }, 'old'],
+        [{ fallthrough: at(5_000) }, null],
+        [{ fallthrough: at(10_000) }, null],
+        [{ rules: [{ if: { all: [] }, serve: at(0) }], fallthrough: { variation: 'on' } }, true],
+      ] as const
+    })
+    for (const [index, [settings]] of cases.entries()) await send('PUT', `/flags/f${index}`, { ...on, ...settings })
+    const group = await ClientGroup.start(client)
+    await group.expectSoon(status, { state: 'ready' })
+    await group.expectNow(route('/provider/start'), { started: true })
+    for (const [index, [, value]] of cases.entries())
+      await group.expectNow(async (service) => (await service.evaluate(`f${index}`)).value ?? null, value)
+    await group.expectNow(resolve('f0', {}), { value: false, variant: 'off' })
   })
 
   test('fails to start with a rejected key, which the client names', async () => {
