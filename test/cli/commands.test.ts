@@ -376,7 +376,7 @@ test('contradictory and misspelled arguments are errors that name the argument',
   await run('create', 'a', '--on')
   const issues: [argv: string[], code: number, message: string][] = [
     [['list', '--for', 'flagd', '--prefix', 'a'], 2, "'--for <format>' cannot be used with option '--prefix <text>'"],
-    [['hours', 'a', '09:00'], 2, 'Hours are like 09:00-17:00, not 09:00.'],
+    [['hours', 'a', '09:00'], 2, 'Expected hours like 09:00-17:00, not 09:00.'],
     [['hours', 'a', '09:00-17:00', '--always'], 2, '--always removes the hours'],
     [['protect', 'production', '--approvals', 'two'], 2, 'It must be a whole number'],
     [['protect', 'production', '--approvals', '2', '--remove'], 2, "cannot be used with option '--approvals <number>'"],

@@ -141,7 +141,7 @@ test('a new environment, a flag with three variations and its rules need no JSON
   await page.getByRole('button', { name: 'New flag' }).click()
   const dialog = page.getByRole('dialog')
   await dialog.getByLabel('Key').fill('New checkout!')
-  await dialog.getByText('new-checkout! has none').waitFor()
+  await dialog.getByText('Try new-checkout!').waitFor()
   await dialog.getByLabel('Key').fill('theme')
   await dialog.getByLabel('Type').selectOption('string')
   await dialog.getByRole('button', { name: 'Add variation' }).click()
