@@ -1,4 +1,5 @@
 import type { Warning } from '../../authoring/warnings/warnings.ts'
+import type { Steps } from '../../base/pauses/steps.ts'
 import type { RegisterChange } from '../../base/register.ts'
 import type { ChangeKind, LogEntry } from '../audit-log/log-entry.ts'
 import type { Permissions } from '../audit-log/permissions.ts'
@@ -69,6 +70,8 @@ export interface ResourceStore<T, D = unknown> {
   remove(namespace: string, key: string, options: WriteOptions): Promise<Written<Deletion>>
   /** Returns the history of a resource, newest first, at most `limit` entries. Includes deleted resources. */
   history(namespace: string, key: string, limit?: number): readonly LogEntry[]
+  /** Like `history`, with pauses. Use it for more than a few entries, because a segment's can take 1 MB each. */
+  readHistory(namespace: string, key: string, limit?: number): Steps<readonly LogEntry[]>
   /**
    * Restores an earlier version. Writes only the registers that differ. Throws NOT_FOUND if the history does not have
    * the version.

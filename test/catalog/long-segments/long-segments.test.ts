@@ -354,3 +354,11 @@ test('an export keeps the users that a segment had when it began', async () => {
   await catalog.segments.put(ns, 's', { included: ['someone-else'] }, writeAs(actor))
   expect(runAtOnce(steps).segments).toMatchObject([{ key: 's', included: users }])
 })
+
+test('reading the history of a long segment can pause after each stored entry', async () => {
+  const { catalog, stored, actor } = nodes().peers[0]!
+  for (const prefix of ['a', 'b'])
+    await catalog.segments.put(ns, 's', { included: users.map((user) => prefix + user) }, writeAs(actor))
+  expect(runAtOnce(catalog.segments.readHistory(ns, 's')).map(({ change }) => change)).toEqual(['updated', 'created'])
+  expect([...catalog.segments.readHistory(ns, 's')]).toHaveLength(stored.log.size().entries)
+})

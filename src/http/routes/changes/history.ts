@@ -2,6 +2,7 @@ import { z } from 'zod'
 import { FlagsError } from '../../../base/errors.ts'
 import { pageEntriesMax } from '../../../base/limits.ts'
 import { nodeTime } from '../../../base/node-time.ts'
+import { yieldEvery } from '../../../base/pauses/yield-every.ts'
 import type { LogEntry } from '../../../catalog/audit-log/log-entry.ts'
 import type { Permissions } from '../../../catalog/audit-log/permissions.ts'
 import { withScheduled } from '../../../catalog/audit-log/scheduled-entries.ts'
@@ -51,9 +52,14 @@ function historyRoutesOf<T extends Resource>(
 ): void {
   const url = `/${kind}s/:key` as const
 
-  /** Returns the entries that the view shows, newest first. Throws NOT_FOUND if there is none. */
-  function existing(permissions: Permissions, namespace: string, key: string, limit?: number): readonly LogEntry[] {
-    const all = resources.history(namespace, key, permissions.environments ? undefined : limit)
+  /** Returns the entries that the caller may see, newest first. Throws NOT_FOUND if there is none. */
+  async function readVisible(
+    permissions: Permissions,
+    namespace: string,
+    key: string,
+    limit?: number,
+  ): Promise<readonly LogEntry[]> {
+    const all = await yieldEvery(resources.readHistory(namespace, key, permissions.environments ? undefined : limit))
     const history = all.filter((entry) => permissions.seesEntry(entry, () => entry.after)).slice(0, limit)
     if (history.length === 0) throw new FlagsError('NOT_FOUND', `The history has no entry of "${key}".`)
     return history
@@ -74,7 +80,7 @@ function historyRoutesOf<T extends Resource>(
     schema: { params: keyParams, querystring: historyQuery },
     async handler(request) {
       const { namespace, limit } = request.query
-      const written = existing(request.permissions, namespace, request.params.key, limit)
+      const written = await readVisible(request.permissions, namespace, request.params.key, limit)
       const all = withScheduled(written, nodeTime.wallMs(), true).filter((entry) =>
         request.permissions.seesEntry(entry, () => entry.after),
       )
@@ -97,9 +103,8 @@ function historyRoutesOf<T extends Resource>(
     schema: { params: keyParams.extend({ version: z.string() }), querystring: z.strictObject({ namespace }) },
     async handler(request) {
       const { key, version } = request.params
-      const entry = existing(request.permissions, request.query.namespace, key).find(
-        (candidate) => candidate.version === version,
-      )
+      const history = await readVisible(request.permissions, request.query.namespace, key)
+      const entry = history.find((candidate) => candidate.version === version)
       if (!entry) throw new FlagsError('NOT_FOUND', `The history of "${key}" has no version ${version}.`)
       return wholeOf(request.permissions, log, entry)
     },
