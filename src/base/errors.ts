@@ -104,7 +104,7 @@ export function rejectionOfDocument(issues: readonly InputIssue[]): FlagsError {
   const listed = issues.slice(0, issuesListedMax)
   const count =
     issues.length === listed.length ? '' : ` The response lists the first ${listed.length} of ${issues.length} errors.`
-  const message = `The document contains errors. Nothing was imported.${count} Correct them.`
+  const message = `The document contains errors. Nothing was imported.${count} Fix the errors and try again.`
   const apiAdvice = 'With skipInvalid=true, the import skips invalid flags and segments.'
   return new FlagsError('INVALID', message, { faults: listed, apiAdvice })
 }

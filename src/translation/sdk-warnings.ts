@@ -102,10 +102,10 @@ function warningOf(
       ? `To fix this, use the algorithm "${algorithm}", which rebuckets users. ${settingAdvice(flag, first)}`
       : isConflict
         ? `No bucketing algorithm works for the ${serversOf(connected)} SDKs at once.`
-        : `The reason: ${first.reasonAgainst(isOn, result)}.`
+        : `This is because ${first.reasonAgainst(isOn, result)}.`
   // Responses omit the warnings that a flag already had, so this one must differ when it takes effect.
   const isOnNow = (one: FlagDefinition) => servedIn(one, environment, nodeTime.wallMs()).enabled
-  const start = isOnNow(flag) && !isOnNow(former) ? 'The flag goes on. ' : ''
+  const start = isOnNow(flag) && !isOnNow(former) ? 'This change turns the flag on. ' : ''
   const message = `${start}${lossText(failing, flag.key, environment)} ${advice}`
   return [{ code: 'SDK_UNSUPPORTED', path: pathOf('fallthrough'), message, ...(algorithm && { algorithm }) }]
 }

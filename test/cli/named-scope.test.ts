@@ -22,6 +22,33 @@ test.each(Object.entries(vendorFiles))('%s files for two environments add up, an
   expect(await send('staging', 'FR')).toMatchObject({ flags: { unchanged: 1 }, segments: { updated: 0 } })
 })
 
+test.each(['?environment=production', ''])("/import%s without segments uses each environment's own", async (query) => {
+  const { call, value } = await createMesh(init)
+  const send = async (path: string, body: object) => expect((await call('POST', path, body)).status).toBe(200)
+  const { key: _, variations, ...settings } = vendorFiles.launchdarkly('f', 'FR', 0).flags.f!
+  const item = {
+    variations: variations.map((value) => ({ value })),
+    environments: { staging: settings, production: settings },
+  }
+  await send('/import?environment=staging', vendorFiles.launchdarkly('f', 'FR', 0))
+  await send('/import?environment=production', vendorFiles.launchdarkly('f', 'DE', 0))
+  await send(`/import${query}`, { items: ['f', 'new'].map((key) => ({ key, ...item })) })
+  expect(await value('f -e production -c country=DE')).toBe(true)
+  expect(await value('new -e production -c country=DE')).toBe(true)
+  expect(await value('f -e staging -c country=DE')).toBe(false)
+
+  // This returns the flag to the segment that it shares with staging.
+  await send('/import?environment=production', vendorFiles.launchdarkly('f', 'FR', 0))
+  await send(`/import${query}`, { items: [{ key: 'f', ...item }] })
+  expect(await value('f -e production -c country=FR')).toBe(true)
+})
+
+test('list --for says that it has checked only default', async () => {
+  const { run } = await createMesh(init)
+  expect((await run('list --for flagd')).err).toContain('Add -e for production or staging')
+  expect((await run('list --for flagd -e production')).err).toBe('')
+})
+
 test('a variation can have a different value in the file of each environment', async () => {
   const { call, value } = await createMesh(init)
   for (const [environment, url] of [

@@ -50,6 +50,6 @@ test('an import of LaunchDarkly names the flags for apps that pages can now read
     earlier: { ...ldFlag, clientSide: false },
   }
   expect(vendorToDocument('launchdarkly', { flags }, 'default').warnings).toMatchObject([
-    { code: 'VISIBLE_TO_PAGES', message: expect.stringContaining('only for apps: "apps", "earlier".') },
+    { code: 'VISIBLE_TO_PAGES', message: expect.stringContaining('mobile-only flags: "apps", "earlier".') },
   ])
 })

@@ -46,7 +46,7 @@ export function* forkSegments(
         const wanted = withSegmentKeys(definition, newKeys)
         let key = newKeys.get(wanted.key) ?? wanted.key
         for (let number = 1; isTaken(key, wanted) || (key !== wanted.key && fileKeys.has(key)); number++) {
-          key = `${wanted.key}.${environment}${number > 1 ? `-${number}` : ''}`
+          key = forkKey(wanted.key, environment, number)
           newKeys.set(wanted.key, key)
           isSettled = false
         }
@@ -56,6 +56,16 @@ export function* forkSegments(
     forks.set(namespace, newKeys)
   }
   return { segments, redirect: (value, namespace) => withSegmentKeys(value, forks.get(namespace)) }
+}
+
+function forkKey(key: string, environment: string, number: number): string {
+  return `${key}.${environment}${number > 1 ? `-${number}` : ''}`
+}
+
+/** Returns the key that a fork had in its file, or undefined if the segment is not a fork for this environment. */
+export function parseForkKey(key: string, environment: string): string | undefined {
+  const suffix = `.${environment}`
+  return [key, key.replace(/-\d+$/, '')].find((name) => name.endsWith(suffix))?.slice(0, -suffix.length)
 }
 
 function* findUsedElsewhere(
@@ -89,7 +99,7 @@ function pickMembers(segment: SegmentDefinition | undefined): unknown {
 /** The properties that lead from a definition to its conditions. */
 const conditionHolders = new Set(['rules', 'if', 'all', 'any', 'not'])
 
-function withSegmentKeys<Value>(value: Value, newKeys: ReadonlyMap<string, string> | undefined): Value {
+export function withSegmentKeys<Value>(value: Value, newKeys: ReadonlyMap<string, string> | undefined): Value {
   if (!newKeys?.size) return value
   const visit = (part: unknown, isEnvironments = false): unknown => {
     if (Array.isArray(part)) return part.map((item) => visit(item))

@@ -18,17 +18,19 @@ import type { FileEntry } from './file-entries.ts'
 import { readFileFlags } from './file-entries.ts'
 import type { Sources } from './flag-merge.ts'
 import { FlagMerge } from './flag-merge.ts'
+import { followForks } from './follow-forks.ts'
 import { forkSegments } from './fork-segments.ts'
 import type { ImportCatalog, ImportRequest, ImportScope, PreparedImport } from './types.ts'
 
 /** Writes the environments that the file or the request names, and leaves the others as they are. Throws INVALID. */
 export function* mergeEnvironments(
   catalog: ImportCatalog,
-  file: Sections,
+  sent: Sections,
   request: ImportRequest,
 ): Steps<PreparedImport> {
   const { ruleset } = catalog
   const sources = mapEnvironments(request)
+  const file = request.coverage ? yield* followForks(catalog, sent, sources, request.namespace) : sent
   const needsMerge = (stored: FlagDefinition | undefined) =>
     request.environment !== undefined ||
     (stored !== undefined && !renamedTo(stored) && listFlagEnvironments(stored).some((name) => !sources.has(name)))

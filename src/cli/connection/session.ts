@@ -40,9 +40,9 @@ export interface Session {
 
 /** Options take precedence over variables, and these over the default profile. */
 const precedence = `
-Uses the node at --url, that of --profile, FLAGS_URL, the profile of flags-mesh login, or http://127.0.0.1:8080.
+The URL comes from --url, --profile, FLAGS_URL or your saved login, and defaults to http://127.0.0.1:8080.
 You can separate several URLs with commas: if a node is down, the command uses the next one.
-The API key is that of --profile, FLAGS_API_KEY, or that of the profile of flags-mesh login.
+The API key comes from --profile, FLAGS_API_KEY or your saved login.
 FLAGS_NAMESPACE and FLAGS_ENVIRONMENT take precedence over all profiles.`
 
 /** The options that identify flags, by what a command covers without them. */

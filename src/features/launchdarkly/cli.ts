@@ -16,12 +16,12 @@ interface ProjectOptions {
 /** `import --from launchdarkly`. */
 export const launchDarklySource: ImportSource<ProjectOptions> = {
   name: 'launchdarkly',
-  help: { from: 'launchdarkly', token: 'Of LaunchDarkly: an access token' },
+  help: { from: 'launchdarkly', token: 'For LaunchDarkly: an access token' },
   tokenVariable: 'LAUNCHDARKLY_ACCESS_TOKEN',
   format: 'launchdarkly',
   previewsInvalid: true,
   options: () => [
-    new Option('--project <key>', 'project of LaunchDarkly'),
+    new Option('--project <key>', 'LaunchDarkly project key'),
     new Option(
       '--default <environment>',
       'LaunchDarkly environment whose settings become the default (default: the first)',

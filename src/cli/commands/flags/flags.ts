@@ -2,6 +2,7 @@ import { type Command, Option } from 'commander'
 import { columnsOf, printable } from '../../../base/text/printable.ts'
 import type { Flag } from '../../../evaluation/model/model.ts'
 import { pathOf } from '../../connection/api-client.ts'
+import { warnOfImpliedDefault } from '../../connection/read-environments.ts'
 import { readPages } from '../../connection/read-pages.ts'
 import { readHeldStops, reportStops } from '../../connection/read-stops.ts'
 import { addConnectionOptions, reasonOption, type Start, scopeOptions, yamlOf } from '../../connection/session.ts'
@@ -33,7 +34,7 @@ export function addFlagCommands(program: Command, start: Start): void {
     .addOption(
       new Option(
         '--for <format>',
-        'list the flags that flagd, goff, launchdarkly or unleash SDKs cannot use, and why',
+        'list the flags that flagd, goff, launchdarkly or unleash SDKs cannot use in one environment, and why',
       ).conflicts(['prefix', 'tag']),
     )
   addConnectionOptions(list, 'namespace', 'environments').action(
@@ -42,6 +43,7 @@ export function addFlagCommands(program: Command, start: Start): void {
       if (format !== undefined) {
         const query = { namespace, environment, format }
         const { omitted } = (await api.request({ method: 'GET', path: '/export/omitted', query })) as OmittedFlags
+        await warnOfImpliedDefault(session)
         const rows = omitted.map(({ key, reason }) => [key, reason])
         return print({ omitted }, () =>
           rows.length > 0 ? formatTable([['FLAG', 'REASON'], ...rows]) : `${format} clients receive all flags.\n`,

@@ -104,7 +104,7 @@ function appOnlyWarnings({ flags }: LdProject): readonly Warning[] {
     availability?.usingMobileKey && !availability.usingEnvironmentId ? `"${key}"` : [],
   )
   if (keys.length === 0) return []
-  const message = `browser keys can read the values and rules of flags that were only for apps: ${keys.join(', ')}. To hide them from browsers, move them to a namespace that only the key of the apps has`
+  const message = `browser keys can read the values and rules of these mobile-only flags: ${keys.join(', ')}. To hide them from browsers, move them to a namespace that only your mobile key can read`
   return [{ code: 'VISIBLE_TO_PAGES', path: '', message }]
 }
 

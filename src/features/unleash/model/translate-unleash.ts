@@ -108,7 +108,7 @@ function translateState(
 }
 
 const withoutConstraints =
-  "are left out, as Unleash's exports do: import from the running server with --from and an administrator's --token, or add them from its /api/admin/segments"
+  "are missing, because Unleash's exports omit them. Import from the running server with --from and an administrator's --token, or add them from its /api/admin/segments"
 
 interface Translation {
   readonly state: UnleashState

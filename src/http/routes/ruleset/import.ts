@@ -140,7 +140,7 @@ function checkCombination({ environment, threeWay, prefer, mode, keepUnset, skip
     throw reject('threeWay cannot be combined with environment, keepUnset or skipInvalid')
   if (environment !== undefined && keepUnset) throw reject('keepUnset cannot be combined with environment')
   if (environment !== undefined && mode === 'replace')
-    throw reject('The mode replace deletes flags from all environments, so it cannot target one')
+    throw reject('Replace mode deletes flags from every environment, so you cannot limit it to one')
 }
 
 /** Returns the only environment to write, if any. A key for one environment implies it for a file that names none. */
