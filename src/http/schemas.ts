@@ -59,7 +59,7 @@ export function keyWithSlash(rest: string): string {
 export const pageFields = {
   prefix: z.string().optional().describe('Only keys with this prefix'),
   limit: z.coerce.number().int().min(1).max(pageFlagsMax).optional(),
-  cursor: z.string().optional().describe('nextCursor of the previous page'),
+  cursor: z.string().optional().describe('The nextCursor from the previous page'),
 }
 
 export const ackFields = {
@@ -103,13 +103,13 @@ export const scopeQuery = z.strictObject(scopeFields)
 export const contextQuery = z
   .object({ ...scopeFields, user_id: subject.optional(), default: z.string().optional() })
   .partial()
-  .describe('All other parameters are attributes of the context')
+  .describe('All other parameters are context attributes')
 
 export const privately = trueOrFalse.describe(
   'Replace user ids in segments and overrides by salted hashes, and omit all data that evaluations do not need. Always true for browser keys',
 )
 
-export const explainFlag = trueOrFalse.describe('Include the steps of the evaluation')
+export const explainFlag = trueOrFalse.describe('Include the evaluation steps')
 
 /** A name or value in one line. Blanks at its ends come from a paste. */
 export const line = z

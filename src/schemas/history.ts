@@ -19,7 +19,7 @@ const summaryShape = {
   stops: z
     .array(z.object({ environment: z.string(), action: z.enum(stopActions), held: z.boolean() }))
     .optional()
-    .describe('The switch-offs and stopped rollouts of this change. See GET /stops'),
+    .describe('The switch-offs and rollout stops that this change made. See GET /stops'),
   conflict: z.boolean().optional().describe('True if a concurrent change overwrote this one'),
 }
 export const history = z.object({ versions: z.array(z.object(summaryShape)) })

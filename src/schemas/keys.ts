@@ -17,7 +17,7 @@ const keyShape = {
   namespaces: z.array(z.string()).optional(),
   environments: z.array(z.string()).optional(),
   rateLimit: z.int().optional(),
-  reviewed: z.boolean().optional().describe('True if the changes of the key need no approval'),
+  reviewed: z.boolean().optional().describe('True if changes made with this key need no approval'),
   expiresAt: z.string().optional(),
   createdAt: instant,
   createdBy: z.string(),

@@ -15,7 +15,7 @@ const outdated = z
         .describe('earlier: the node serves the last version that it can read; none: there is no such version'),
     }),
   )
-  .describe('Flags and segments whose newest version requires a newer release of this node')
+  .describe('Flags and segments whose latest version this node cannot read until you upgrade it')
 
 export const mesh = z.object({
   self: z.object({ id: z.string(), name: z.string(), address: z.string(), url: z.string() }),
@@ -30,21 +30,15 @@ export const mesh = z.object({
       stateMs: z.number().nullable().describe('Time in this state'),
       root: z.string(),
       lastSeenMs: z.number().nullable(),
-      behindMs: z.number().nullable().describe('Time for which its root has differed from the root of this node'),
-      clockOffsetMs: z
-        .number()
-        .nullable()
-        .describe('Difference of its clock to the clock of this node, including the network latency'),
-      roundTripMs: z.number().nullable().optional().describe('The shortest of the last round trips from this node'),
+      behindMs: z.number().nullable().describe("How long its root hash has differed from this node's"),
+      clockOffsetMs: z.number().nullable().describe('Its clock offset from this node, including network latency'),
+      roundTripMs: z.number().nullable().optional().describe('The fastest recent round trip from this node'),
       region: z
         .string()
         .nullable()
         .optional()
         .describe('Equal for live members that are near each other: the lowest address among them'),
-      version: z
-        .string()
-        .nullable()
-        .describe('Version of the program. null until the node reports it, and for releases that do not'),
+      version: z.string().nullable().describe("The node's Flags version, or null if it has not reported one"),
       load: z
         .object({ cpuPercent: z.number(), memoryMb: z.number(), evaluationsPerSecond: z.number() })
         .nullable()

@@ -45,7 +45,7 @@ export const proposal = z
     required: z.int().describe('Number of people who must approve it. With 0, an open proposal can be applied'),
     environments: z.array(protection),
     opinions: z.array(opinion),
-    changes: z.array(plannedChange).describe('With definitions only in the answer for a single proposal'),
+    changes: z.array(plannedChange).describe('Definitions are only included when you request a single proposal'),
     warnings: z
       .array(z.object({ code: z.string(), path: z.string(), message: z.string(), dependent: z.string().optional() }))
       .optional()
@@ -73,7 +73,7 @@ export const importReport = z.looseObject({
     .describe('Only for a dry run. Send it as If-Match to import only if the result would be the same'),
   approvals: requiredApprovals,
   changes: z.array(plannedChange).optional().describe('Only for a dry run: the changes, deletions first'),
-  changesLeftOut: z.int().optional().describe('Number of further changes that the answer leaves out'),
+  changesLeftOut: z.int().optional().describe('Number of changes omitted from the response'),
   environments: z
     .array(z.string())
     .optional()

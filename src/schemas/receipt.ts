@@ -4,7 +4,7 @@ const count = z.int().min(0)
 
 const missingClient = z.object({
   name: z.string().optional().describe('The application name that the client sends, or the name of its API key'),
-  instance: z.string().optional().describe('The name of its machine or process, if the client sends one'),
+  instance: z.string().optional().describe("The client's host or process name, if it sends one"),
   address: z.string(),
   kind: z.string().describe('Such as FlagsClient or Unleash SDK'),
   lastSeenMs: count.describe('Time since its last contact'),
@@ -38,7 +38,7 @@ export const receipt = z.object({
   namespace: z.string(),
   version: z.string(),
   nodes: z.object({
-    total: count.describe('Nodes that have not left the mesh'),
+    total: count.describe('Nodes that have not left the cluster'),
     reached: count.describe('Nodes that evaluate with this version or a later one'),
     servedForMs: count.optional().describe('Time for which all of them have done so, if they remember it'),
   }),

@@ -44,7 +44,7 @@ export function alertRoute(
         access: open,
         operation: {
           tag: 'Keys',
-          summary: 'Turn a flag off because of an alert',
+          summary: 'Turn a flag off when an alert fires',
           body: z.unknown().describe('The message of any monitoring system'),
           example: { status: 'firing' },
           errorResponses: { 404: 'The URL is unknown or revoked, or the flag does not exist' },

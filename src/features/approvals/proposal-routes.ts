@@ -125,7 +125,7 @@ function endingRoutes(app: App, deps: ProposalResponseDeps): void {
       access: deciding,
       operation: {
         tag: 'Approvals',
-        summary: 'Apply a proposal that needs no further approval, or any in an emergency',
+        summary: 'Apply an approved proposal, or bypass approval in an emergency',
         errorResponses,
         responses: { 200: 'proposal' },
       },
@@ -149,7 +149,7 @@ function endingRoutes(app: App, deps: ProposalResponseDeps): void {
       access: deciding,
       operation: {
         tag: 'Approvals',
-        summary: 'Withdraw a proposal. Only its author and administrators can',
+        summary: 'Withdraw a proposal (author or administrator only)',
         errorResponses: missing,
         responses: { 204: null },
       },

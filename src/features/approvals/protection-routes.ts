@@ -60,7 +60,7 @@ export function protectionRoutes(
       access: administeringAll,
       operation: {
         tag: 'Approvals',
-        summary: 'Require approval for changes of an environment',
+        summary: 'Require approval for changes to an environment',
         example: { approvals: 1 },
         errorResponses: invalid,
         responses: { 200: protectionResponse },
@@ -90,7 +90,7 @@ export function protectionRoutes(
       access: administeringAll,
       operation: {
         tag: 'Approvals',
-        summary: 'Allow changes of an environment without approval',
+        summary: 'Stop requiring approval for an environment',
         errorResponses: { 404: 'The environment is not protected', ...invalid },
         responses: { 204: null },
       },

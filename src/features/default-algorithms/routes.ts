@@ -38,7 +38,7 @@ export function defaultAlgorithmRoutes(app: App, settings: DefaultAlgorithms, ru
       access: administeringAll,
       operation: {
         tag: 'Flags',
-        summary: 'Select the algorithm of new percentages',
+        summary: 'Set the bucketing algorithm for new rollouts',
         example: { algorithm: 'flags' },
         responses: { 200: () => response },
       },

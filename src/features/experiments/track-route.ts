@@ -12,7 +12,7 @@ import type { App } from '../../http/types.ts'
 import { type TrackResponse, trackResponse } from './track-schemas.ts'
 
 const trackBody = z.strictObject({
-  batch: z.string().min(1).max(128).optional().describe('An id of the batch. Repeated batches count once'),
+  batch: z.string().min(1).max(128).optional().describe('A unique batch ID, so that retries are only counted once'),
   events: z.array(z.unknown()).min(1).max(trackedEventsMax, `must be at most ${trackedEventsMax}`),
 })
 

@@ -4,7 +4,7 @@ import { z } from 'zod'
 export const trackResponse = () =>
   z.object({
     taken: z.int(),
-    unknownEvent: z.int().describe('Events that no experiment of this environment uses'),
+    unknownEvent: z.int().describe('Events that no experiment in this environment uses'),
     notSplit: z.int().describe('Events without a subject, and of subjects that no rollout assigned'),
     malformed: z.int(),
     errors: z.array(z.object({ path: z.string(), message: z.string() })).describe('The first malformed events'),

@@ -67,7 +67,7 @@ export function freezeRoutes(app: App, freezes: Freezes, ruleset: Ruleset): void
       access: administeringAll,
       operation: {
         tag: 'Approvals',
-        summary: 'Reject changes of an environment for some time',
+        summary: 'Freeze an environment',
         example: { from: '2099-11-26T00:00:00Z', until: '2099-12-01T00:00:00Z' },
         errorResponses: invalid,
         responses: { 200: () => z.object(freezeShape) },
@@ -110,7 +110,7 @@ export function freezeRoutes(app: App, freezes: Freezes, ruleset: Ruleset): void
       access: administeringAll,
       operation: {
         tag: 'Approvals',
-        summary: 'Allow changes of an environment again',
+        summary: 'Lift a freeze',
         errorResponses: { 404: 'The environment is not frozen', ...invalid },
         responses: { 204: null },
       },

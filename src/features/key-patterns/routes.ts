@@ -75,7 +75,7 @@ export function keyPatternRoutes(app: App, keyPatterns: KeyPatterns, ruleset: Ru
       access: administeringAll,
       operation: {
         tag: 'Flags',
-        summary: 'Accept all keys again',
+        summary: 'Remove a key pattern',
         errorResponses: { 404: 'The namespace has no pattern' },
         responses: { 204: null },
       },

@@ -34,7 +34,7 @@ export function guardsRoute(
       access: explaining,
       operation: {
         tag: 'Experiments',
-        summary: 'Read the state of the guards of a rollout',
+        summary: "Read the status of a rollout's guards",
         errorResponses: notFound,
         responses: { 200: guardsResponse },
       },

@@ -24,7 +24,7 @@ const evidence = () =>
     warnings,
     waiting: z
       .object({
-        until: z.string().describe('The end of the interval of the present step'),
+        until: z.string().describe("When the current step's interval ends"),
         users: z.int().describe('Users who have had the variation in the present step'),
         lacks: z.array(z.string()).describe('What else the next step waits for'),
       })

@@ -49,7 +49,7 @@ export function grantRoutes(app: App, deps: GrantsDeps): void {
       access: administeringAll,
       operation: {
         tag: 'People',
-        summary: 'Give rights to people or CI jobs',
+        summary: 'Grant access to people or CI jobs',
         example: { claim: 'groups', value: 'shop', role: 'write', namespaces: ['shop'] },
         errorResponses: invalid,
         responses: { 201: grantResponse },

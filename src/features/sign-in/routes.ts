@@ -21,7 +21,7 @@ const beginBody = z.strictObject({
   prompt: z.enum(['none', 'login']).optional().describe('none: only if the provider still knows the browser'),
 })
 const finishBody = z.strictObject({
-  response: z.string().max(8_192).describe('Query of the URL to which the provider sent the browser'),
+  response: z.string().max(8_192).describe("The query string from the provider's redirect"),
   secret: z.string().max(256),
 })
 
@@ -31,7 +31,7 @@ const state = () =>
   z.object({
     issuer: z.string().nullable().describe('null: people need an API key here'),
     url: z.string().nullable().describe('Where the provider sends browsers back'),
-    name: z.string().optional().describe('Name of the provider for people, if the operator has set one'),
+    name: z.string().optional().describe("The identity provider's display name, if configured"),
   })
 const begun = () => z.object({ url: z.string() })
 const session = () =>
@@ -140,7 +140,7 @@ export function signInRoutes(
       access: open,
       operation: {
         tag: 'People',
-        summary: 'Continue a session',
+        summary: 'Renew a session',
         example: { renewal: 'RENEWAL' },
         errorResponses,
         responses: { 200: session },

@@ -11,7 +11,7 @@ import { usageReportResponse } from './schemas.ts'
 const reason = z.enum(['STATIC', 'TARGETING_MATCH', 'SPLIT', 'DEFAULT', 'DISABLED', 'ERROR'])
 
 const reportBody = z.strictObject({
-  client: z.string().min(1).max(keyCharactersMax).describe('A random id for each start of the client'),
+  client: z.string().min(1).max(keyCharactersMax).describe('A random ID that the client generates at startup'),
   sequence: z.int().min(0).describe('Increases with each report. The node ignores repeated reports'),
   counts: z
     .array(
@@ -23,7 +23,7 @@ const reportBody = z.strictObject({
           .describe('Absent if the evaluation had no variation. `on (forced)` for an override'),
         reason,
         count: z.int().min(1).max(reportedTimesMax),
-        from: instant.optional().describe('For information. The node uses the time of the request'),
+        from: instant.optional().describe('Informational only. The node uses the time of the request'),
         to: instant.optional(),
       }),
     )
@@ -45,7 +45,7 @@ export function usageReportsRoute(
       access: evaluating,
       operation: {
         tag: 'Usage',
-        summary: 'Report the evaluations of a client that evaluates locally',
+        summary: "Report a client's local evaluations",
         example: {
           client: '2f1c9a7e',
           sequence: 1,

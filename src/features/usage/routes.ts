@@ -64,7 +64,7 @@ function environmentUsageRoute(app: App, { catalog: { ruleset }, usage }: UsageD
       access: reading,
       operation: {
         tag: 'Usage',
-        summary: 'Read the recent evaluation counts of the environments',
+        summary: 'Read recent evaluation counts by environment',
         responses: { 200: environmentUsageResponse },
       },
     },
@@ -93,7 +93,7 @@ function flagUsageRoute(app: App, { catalog: { ruleset }, meter, usage }: UsageD
       access: reading,
       operation: {
         tag: 'Usage',
-        summary: 'Read the evaluation counts of a flag',
+        summary: "Read a flag's evaluation counts",
         errorResponses: { ...missing, ...invalid },
         responses: { 200: flagUsageResponse },
       },
@@ -141,7 +141,7 @@ function allUsageRoute(app: App, { catalog: { ruleset }, usage }: UsageDeps): vo
       access: readingOverview,
       operation: {
         tag: 'Usage',
-        summary: 'Read the recent evaluation counts of all flags',
+        summary: 'Read recent evaluation counts for all flags',
         responses: { 200: allUsageResponse },
       },
     },

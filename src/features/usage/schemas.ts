@@ -6,7 +6,7 @@ import { environment } from '../../schemas/environments.ts'
 /** Answers about the usage of flags, only for the API document. */
 
 const services = () =>
-  z.array(z.string()).optional().describe('Names of the API keys that evaluated the flag. Absent without any')
+  z.array(z.string()).optional().describe('Names of the API keys that evaluated the flag. Omitted if there are none')
 
 const partialCount = () =>
   z.object({
@@ -24,7 +24,10 @@ export const flagUsageResponse = () =>
     from: instant,
     to: instant,
     evaluations: z.int(),
-    partial: z.literal(true).optional().describe('True if the flag had further evaluations beyond the limit of a node'),
+    partial: z
+      .literal(true)
+      .optional()
+      .describe("True if a node reached its counter limit, so some of the flag's evaluations are missing"),
     lastEvaluatedAt: instant
       .nullable()
       .describe(
@@ -82,7 +85,7 @@ const staleFlag = () =>
       .describe(
         'unused: no evaluations; oneSided: the same variation for all users; overdue: past the expected removal date',
       ),
-    variation: z.string().optional().describe('For oneSided: the variation of all users'),
+    variation: z.string().optional().describe('For oneSided: the variation that all users get'),
     lastEvaluatedAt: instant.nullable(),
     owner: flagDocumentSchema.shape.owner,
     lifecycle: flagDocumentSchema.shape.lifecycle,

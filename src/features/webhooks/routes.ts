@@ -129,7 +129,7 @@ function deliveryRoutes(app: App, webhooks: Webhooks, { deliveriesOf, sendAgain 
       access: administeringAll,
       operation: {
         tag: 'Webhooks',
-        summary: 'List the last 20 messages of a webhook',
+        summary: "List a webhook's last 20 messages",
         errorResponses: missing,
         responses: { 200: deliveriesResponse },
       },
@@ -148,7 +148,7 @@ function deliveryRoutes(app: App, webhooks: Webhooks, { deliveriesOf, sendAgain 
       access: administeringAll,
       operation: {
         tag: 'Webhooks',
-        summary: 'Send a message again',
+        summary: 'Resend a message',
         errorResponses: { 404: 'The webhook does not exist, or the audit log does not have the change' },
         responses: { 200: sendResponse },
       },

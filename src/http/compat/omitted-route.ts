@@ -27,7 +27,7 @@ export function omittedRoute(app: App, { translations }: Pick<RouteServices, 'tr
       access: explaining,
       operation: {
         tag: 'Flags',
-        summary: 'List the flags that clients of other servers do not receive, with the reasons',
+        summary: 'List the flags that third-party SDKs cannot use, and why',
         responses: { 200: omittedFlags },
       },
     },

@@ -23,7 +23,7 @@ const name = z.string().min(1).max(256)
 export const trackedEvent = z.strictObject({
   event: name.describe('The name of the event in experiments'),
   context,
-  value: z.number().min(-1e15).max(1e15).optional().describe('The amount, for metrics of the kind `value`'),
+  value: z.number().min(-1e15).max(1e15).optional().describe('The amount, for `value` metrics'),
   at: z.iso
     .datetime({ offset: true })
     .optional()

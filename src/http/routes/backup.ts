@@ -21,7 +21,7 @@ export function backupRoute(
       access: administeringAll,
       operation: {
         tag: 'Node',
-        summary: 'Save all flags, keys, settings and history',
+        summary: 'Download a backup of all flags, keys, settings and history',
         errorResponses: { 404: 'The node has no data directory' },
         responses: { 200: { type: mediaType, description: 'An SQLite database, which contains secrets' } },
       },

@@ -86,7 +86,7 @@ export function docsRoutes(
       access: open,
       operation: {
         tag: 'Node',
-        summary: 'Read a file of the API documentation',
+        summary: 'Read an API documentation asset',
         errorResponses: missing,
         responses: { 200: { type: 'text/javascript', description: 'Script or style sheet' } },
       },
@@ -118,7 +118,7 @@ export function schemaRoute(app: App): void {
       access: open,
       operation: {
         tag: 'Node',
-        summary: 'Read the JSON Schema of flag files',
+        summary: 'Read the JSON Schema for flag files',
         responses: { 200: () => z.looseObject({}) },
       },
     },

@@ -19,7 +19,7 @@ export function metricsRoutes(
       access: readingAll,
       operation: {
         tag: 'Node',
-        summary: 'Read the metrics for Prometheus',
+        summary: 'Read Prometheus metrics',
         responses: { 200: { type: 'text/plain', description: 'Prometheus text format' } },
       },
     },

@@ -12,7 +12,10 @@ export const createFlag = writingTool({
   input: z
     .strictObject({
       key,
-      type: z.enum(['boolean', 'string', 'number', 'json']).optional().describe('Default: that of the variations'),
+      type: z
+        .enum(['boolean', 'string', 'number', 'json'])
+        .optional()
+        .describe('Inferred from the variations by default'),
       variations: z.looseObject({}).optional().describe('Such as {"small": 10, "large": 50}'),
       description: z.string(),
       owner: z.string().optional(),

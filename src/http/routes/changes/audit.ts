@@ -12,7 +12,7 @@ import { type Period, withScheduledWithin } from '../../views/scheduled-history.
 
 const auditQuery = z.strictObject({
   namespace: key.optional().describe('Default: all namespaces and the API keys'),
-  key: z.string().optional().describe('Key of a flag or segment, or id of an API key'),
+  key: z.string().optional().describe('A flag key, segment key or API key ID'),
   actor: z
     .string()
     .optional()
@@ -29,7 +29,7 @@ const auditQuery = z.strictObject({
     .max(pageEntriesMax)
     .default(100)
     .describe('Maximum writes per page. The scheduled changes of the same period are listed too'),
-  cursor: z.string().optional().describe('nextCursor of the previous page'),
+  cursor: z.string().optional().describe('The nextCursor from the previous page'),
 })
 
 /**
@@ -46,7 +46,7 @@ export function auditRoutes(app: App, { catalog }: { catalog: Catalog }): void {
       access: overviewing,
       operation: {
         tag: 'History',
-        summary: 'List the changes of flags, segments and API keys',
+        summary: 'List changes to flags, segments and API keys',
         responses: { 200: 'audit' },
       },
     },
@@ -84,7 +84,7 @@ export function auditRoutes(app: App, { catalog }: { catalog: Catalog }): void {
       access: administeringAll,
       operation: {
         tag: 'History',
-        summary: 'Save the audit log',
+        summary: 'Export the audit log',
         responses: { 200: { type: 'text/plain', description: 'A line with a JSON object for each entry' } },
       },
     },
@@ -100,7 +100,7 @@ export function auditRoutes(app: App, { catalog }: { catalog: Catalog }): void {
       access: readingAll,
       operation: {
         tag: 'History',
-        summary: 'Verify the audit log of this node',
+        summary: "Verify this node's audit log",
         responses: { 200: 'verification' },
       },
     },

@@ -30,7 +30,7 @@ const lastCensusMs = 10_000
 
 const receiptQuery = z.strictObject({
   namespace,
-  environment: environment.unwrap().optional().describe('Only clients of this environment. Default: all clients'),
+  environment: environment.unwrap().optional().describe('Only clients in this environment. Default: all clients'),
   version: z.string().min(1).optional().describe('The ETag of the flag after a change. Default: the current version'),
 })
 
@@ -75,7 +75,7 @@ export function receiptRoute(
       access: reading,
       operation: {
         tag: 'Flags',
-        summary: 'Read where a version of a flag is in effect',
+        summary: 'Check which nodes and clients have a flag version',
         errorResponses: missing,
         responses: { 200: 'reach' },
       },

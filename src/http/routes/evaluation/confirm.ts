@@ -13,7 +13,7 @@ export const confirmRoute: ClientRoute<unknown, z.infer<typeof confirmation>> = 
     access: evaluating,
     operation: {
       tag: 'Live updates',
-      summary: 'Confirm the changes of a stream',
+      summary: 'Acknowledge changes received on a stream',
       example: { confirm: 'from-the-event' },
       responses: { 200: () => z.object({}) },
     },

@@ -45,7 +45,7 @@ import type { App } from '../../types.ts'
 const evaluateQuery = z.strictObject({
   ...scopeFields,
   explain: explainFlag,
-  at: instant.optional().describe('Evaluate with the flags and segments of this time'),
+  at: instant.optional().describe('Evaluate flags and segments as they were at this time'),
 })
 
 const batchBody = z.strictObject({

@@ -31,7 +31,7 @@ export function explainRoute(app: App, { catalog, meter }: { catalog: Catalog; m
         tag: 'Evaluation',
         summary: 'Explain how a flag is evaluated for a context',
         querystring: contextQuery.extend({
-          at: instant.optional().describe('Evaluate with the flags and segments of this time'),
+          at: instant.optional().describe('Evaluate flags and segments as they were at this time'),
         }),
         errorResponses: { 404: 'The key does not exist, or its history does not go back that far' },
         responses: { 200: 'explanation' },

@@ -36,7 +36,7 @@ const changedFlags = z.array(
 )
 const report = bulkReport.extend({
   changes: changedFlags.optional().describe('Only for a dry run: the changes, deletions first'),
-  changesLeftOut: count.optional().describe('Number of further changes that the answer leaves out'),
+  changesLeftOut: count.optional().describe('Number of changes omitted from the response'),
 })
 /** Maximum changes in the report of a dry run. */
 const changesShownMax = 1_000
@@ -61,7 +61,7 @@ export function bulkFlagsRoute(
       access: writing,
       operation: {
         tag: 'Flags',
-        summary: 'Change or delete several flags, all or none',
+        summary: 'Update or delete several flags atomically',
         body: patches.describe('A merge patch (RFC 7396) for each flag, by key. null deletes the flag.'),
         headers: ifMatch,
         example: { 'new-checkout': { enabled: false } },

@@ -12,7 +12,7 @@ import type { App } from '../../types.ts'
 import { sendWritten } from '../../writes/writing.ts'
 
 export const flagWriteQuery = writeQuery.extend({
-  environment: key.optional().describe('Change only the settings of this environment'),
+  environment: key.optional().describe("Change only this environment's settings"),
 })
 
 /** The query of routes that apply merge patches. */
@@ -62,7 +62,7 @@ export function flagWriteRoutes(app: App, { catalog, warn }: FlagWriteDeps): voi
       access: writing,
       operation: {
         tag: 'Flags',
-        summary: 'Change properties of a flag',
+        summary: 'Update a flag',
         headers: ifMatch,
         body: patchBody,
         example: { enabled: false },

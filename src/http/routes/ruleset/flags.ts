@@ -19,7 +19,7 @@ import { rolloutRoute } from './rollout.ts'
 /** Characters of a search, far more than people type. */
 export const searchCharactersMax = 200
 
-const shownAs = key.optional().describe('Return the settings of this environment')
+const shownAs = key.optional().describe("Return this environment's settings")
 const listQuery = z.strictObject({
   namespace,
   environment: shownAs,

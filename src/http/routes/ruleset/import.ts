@@ -59,7 +59,7 @@ export function importRoute(app: App, { catalog, budgets, warningCollector }: Ro
         access: { ...writing, dryRunRole: 'read' },
         operation: {
           tag: 'Flags',
-          summary: 'Import a document, all or nothing',
+          summary: 'Import a document atomically',
           body: importBody,
           example: { flags: [examples.newFlag], segments: [examples.newSegment] },
           headers: ifMatch,

@@ -21,7 +21,11 @@ const anyName = key.optional().describe('Default: all')
 const statusQuery = z.strictObject({ namespace: anyName, environment: anyName })
 const searchQuery = z.strictObject({
   namespace: anyName,
-  text: z.string().max(searchCharactersMax).default('').describe('A part of the key, name, description, owner or tags'),
+  text: z
+    .string()
+    .max(searchCharactersMax)
+    .default('')
+    .describe('Text to find in the key, name, description, owner or tags'),
 })
 
 /** Adds `GET /status` and `GET /search`, which cover all namespaces that the caller may read. */

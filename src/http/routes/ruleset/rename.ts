@@ -26,7 +26,7 @@ export function renameRoute(
       access: writing,
       operation: {
         tag: 'Flags',
-        summary: 'Give a flag a new key. The former one stays a name of the flag',
+        summary: 'Rename a flag, keeping the old key as an alias',
         headers: ifMatch,
         example: { to: 'checkout-v2' },
         errorResponses: { ...missing, ...exists, ...stale, ...invalid },

@@ -20,8 +20,8 @@ const rolloutShape = z.strictObject({
   weights: weightsSchema
     .optional()
     .describe('The weights of all variations in basis points, such as 2500 for 25 %. Replaces `percentage`'),
-  at: timeWithZone.optional().describe('Adds the change to the schedule of the rollout. Default: now'),
-  environment: key.optional().describe('Default: `environment` of the query, or default'),
+  at: timeWithZone.optional().describe('When the change takes effect. Default: now'),
+  environment: key.optional().describe('Defaults to the `environment` query parameter, then to `default`'),
   keepExisting: z
     .string()
     .min(1)
@@ -38,7 +38,7 @@ const rolloutShape = z.strictObject({
   algorithm: z
     .enum(rolloutAlgorithms)
     .optional()
-    .describe('The hash that assigns users, for SDKs of other servers. Only for flags without percentages'),
+    .describe('The bucketing algorithm, for third-party SDKs. Only for flags without percentages'),
   reason,
 })
 

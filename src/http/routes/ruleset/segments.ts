@@ -101,7 +101,7 @@ function changeRoutes(app: App, { catalog, warningCollector }: SegmentDeps): voi
       access: writing,
       operation: {
         tag: 'Segments',
-        summary: 'Change properties of a segment',
+        summary: 'Update a segment',
         headers: ifMatch,
         body: patchBody,
         example: { included: ['user-7', 'user-8'] },

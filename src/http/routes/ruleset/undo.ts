@@ -16,8 +16,8 @@ const undoQuery = z.strictObject({
 })
 const undoBody = z.strictObject({
   version: z.string().describe('The version that the write gave to its flags and segments'),
-  kind: z.enum(['flag', 'segment']).optional().describe('Only the change of this kind'),
-  key: flagKeySchema.optional().describe('Only the change of this flag or segment'),
+  kind: z.enum(['flag', 'segment']).optional().describe('Only the change to this kind of resource'),
+  key: flagKeySchema.optional().describe('Only the change to this flag or segment'),
   again: z.boolean().optional().describe('Apply a change again that a concurrent one has overwritten'),
   dryRun: z.boolean().optional().describe('Return the report without writing'),
   reason,

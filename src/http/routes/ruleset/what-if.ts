@@ -49,7 +49,7 @@ export function whatIfRoute(app: App, { catalog, meter, warningCollector }: What
       access: explaining,
       operation: {
         tag: 'Evaluation',
-        summary: 'Compare the evaluations of a draft and the stored flag',
+        summary: "Preview how a draft would change a flag's results",
         body: z.strictObject({ flag: flagDocumentSchema.partial({ key: true }).optional(), ...patched, contexts }),
         example: { flag: examples.newFlag, contexts: [examples.context] },
         errorResponses: { ...missing, ...invalid },
