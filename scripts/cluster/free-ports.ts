@@ -1,6 +1,7 @@
+import { randomInt } from 'node:crypto'
 import { createSocket } from 'node:dgram'
 import { once } from 'node:events'
-import { type AddressInfo, createServer } from 'node:net'
+import { createServer } from 'node:net'
 
 /** Returns the first occupied TCP port on `host` of the `count` ports from `basePort`, or null if all are free. */
 export async function firstTakenPort(host: string, basePort: number, count: number): Promise<number | null> {
@@ -18,14 +19,12 @@ function isFree(host: string, port: number): Promise<boolean> {
   })
 }
 
-/** Returns a free TCP port on loopback. */
+/** Returns a free TCP port on loopback. It is below the ephemeral range, so no outgoing connection takes it first. */
 export async function freeTcpPort(): Promise<number> {
-  const server = createServer().listen(0, '127.0.0.1')
-  await once(server, 'listening')
-  const { port } = server.address() as AddressInfo
-  server.close()
-  await once(server, 'close')
-  return port
+  for (;;) {
+    const port = randomInt(11_000, 32_768)
+    if (await isFree('127.0.0.1', port)) return port
+  }
 }
 
 /** Returns a free UDP port on loopback. */
