@@ -40,6 +40,9 @@ export async function measureOperations(folder: string): Promise<Blocked> {
   await measure('First import', 'POST', '/import', { flags, segments })
   await measure('First three-way import', 'POST', '/import?threeWay=true', { flags, segments })
   await measure('Unchanged three-way import', 'POST', '/import?threeWay=true', { flags, segments })
+  // Reading the history and the audit log costs most after a long segment has been replaced.
+  for (let upload = 0; upload < 5; upload++)
+    await node.send('PUT', `/segments/customers-0?namespace=${largest.namespace}`, createSegment())
   await node.process.end('SIGTERM')
   node = await ProbedNode.start(folder, { isCold: true })
   await measure('First administrative request', 'GET', '/whoami')
@@ -108,9 +111,11 @@ function listCalls(
     'POST /flags/{key}/rollback': { body: { version } },
     'POST /segments/{key}/rollback': { body: { version } },
     'PUT /flags/{key}': { query: { namespace }, body: { ...resource, owner: 'bench' } },
-    'PUT /segments/{key}': {
-      body: { included: Array.from({ length: largeCompany.segmentUsers }, () => crypto.randomUUID()) },
-    },
+    'PUT /segments/{key}': { body: createSegment() },
     'PATCH /flags': { body: Object.fromEntries(own.map(({ key }) => [key, { enabled: false }])) },
   }
+}
+
+function createSegment(): object {
+  return { included: Array.from({ length: largeCompany.segmentUsers }, () => crypto.randomUUID()) }
 }

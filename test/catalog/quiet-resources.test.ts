@@ -63,7 +63,7 @@ test.each(cases)(
     expect(entries).not.toEqual([])
     for (const entry of entries) {
       expect(['f', 'short', 'long']).toContain(entry.key)
-      expect(catalog.log.definitionsOf(entry).before).toMatchObject({ key: entry.key })
+      expect(runAtOnce(catalog.log.readDefinitions(entry)).before).toMatchObject({ key: entry.key })
     }
     expect(contentOf(await catalog.exportAt(earlierMs))).toEqual(original)
     await catalog.undo({ version }, options)

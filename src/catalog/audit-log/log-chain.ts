@@ -5,7 +5,7 @@ import type { LogEntry, Sha256 } from './log-entry.ts'
 /** The result of verifying the whole log. */
 export interface Verification {
   readonly entries: number
-  /** Entries whose `prev` is missing or was changed, and one entry of each write that lacks another. */
+  /** Entries whose `prev` is missing or was changed, and one entry of each incomplete write. No definitions. */
   readonly broken: readonly LogEntry[]
   /** Register keys without a valid entry. */
   readonly unreadable: readonly string[]
@@ -63,7 +63,8 @@ export function createLogChain({ sha256, read }: LogChainDeps): LogChain {
         yield
         hashes.add(hashRecord(record))
         const entry = read(record)
-        if (entry) entries.push(entry)
+        // All definitions together would take many times the memory of the compressed log.
+        if (entry) entries.push({ ...entry, after: null, replaced: undefined, life: undefined, registers: [] })
         else unreadable.push(record.key)
       }
       const oldest = entries.reduce((least, { version }) => (version < least ? version : least), '~')

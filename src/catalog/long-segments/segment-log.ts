@@ -1,4 +1,5 @@
 import { isObject } from '../../base/is-object.ts'
+import type { Steps } from '../../base/pauses/steps.ts'
 import type { SegmentDefinition } from '../../evaluation/model/model.ts'
 import { partKeyOf, partKeysOf } from '../../evaluation/model/part-keys.ts'
 import type { ChangedDefinitions, LogPage, LogQuery, LogReader } from '../audit-log/change-log.ts'
@@ -49,12 +50,19 @@ function wholeDefinition(definition: unknown, key: string): unknown {
  * Returns the changes of a segment and its parts as one change with the added and removed users. The segment comes
  * first if it changed. With `isExpired`, the log no longer has all previous users.
  */
-function joinChanges(key: string, changes: readonly ChangedDefinitions[], isExpired: boolean): ChangedDefinitions {
+function* joinChanges(
+  key: string,
+  changes: readonly ChangedDefinitions[],
+  isExpired: boolean,
+): Steps<ChangedDefinitions> {
   const before = changes.map((one) => one.before)
   const after = changes.map((one) => one.after)
   const left = isExpired ? new Set<string>() : usersIn(before)
+  yield
   const right = usersIn(after)
+  yield
   const removed = [...left.difference(right)]
+  yield
   const added = [...right.difference(left)]
   const shownRemoved = shortened(removed)
   const shownAdded = shortened(added)
@@ -89,7 +97,7 @@ function shortened(users: readonly string[]): readonly string[] {
 const shownCharactersMax = 100_000
 
 /**
- * Returns an audit log with one entry per write of a long segment. `definitionsOf` returns only the users that the
+ * Returns an audit log with one entry per write of a long segment. `readDefinitions` returns only the users that the
  * write added and removed, because the complete lists of many entries would exceed the memory of a node.
  */
 export function withWholeEntries(log: LogReader, stored: StoredSegments): LogReader {
@@ -103,10 +111,11 @@ export function withWholeEntries(log: LogReader, stored: StoredSegments): LogRea
   }
 
   /** Returns the entries of one write about a segment and its parts. */
-  function findRelatedEntries({ part: _, ...write }: LogEntry): readonly LogEntry[] {
+  function* findRelatedEntries({ part: _, ...write }: LogEntry): Steps<readonly LogEntry[]> {
     const { namespace, key } = write
     const found: LogEntry[] = []
     for (let index = -1, one = key; ; one = partKeyOf(key, ++index)) {
+      yield
       const register = log.registerOf({ ...write, key: one })
       const entry = register === undefined ? undefined : log.entry(register)
       if (entry) found.push(entry)
@@ -132,13 +141,16 @@ export function withWholeEntries(log: LogReader, stored: StoredSegments): LogRea
   return {
     ...log,
     definitionBefore,
-    definitionsOf(entry) {
+    *readDefinitions(entry) {
+      yield
       // A scheduled change is not stored. It names the write that scheduled it.
       const isStored = entry.kind === 'segment' && entry.before !== entry.version
-      const entries = isStored ? findRelatedEntries(entry) : []
+      const entries = isStored ? yield* findRelatedEntries(entry) : []
       if (entries.every(({ key }) => key === entry.key)) return { before: definitionBefore(entry), after: entry.after }
-      const isExpired = entries.some((one) => one.before !== null && log.definitionBefore(one) === null)
-      return joinChanges(entry.key, entries.map(log.definitionsOf), isExpired)
+      const changes: ChangedDefinitions[] = []
+      for (const one of entries) changes.push(yield* log.readDefinitions(one))
+      const isExpired = entries.some((one, index) => one.before !== null && changes[index]?.before === null)
+      return yield* joinChanges(entry.key, changes, isExpired)
     },
     query: (query) => wholePage(log.query(ofWhole(query))),
     search: async (query) => wholePage(await log.search(ofWhole(query))),

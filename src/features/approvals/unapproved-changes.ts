@@ -1,5 +1,6 @@
 import { isObject } from '../../base/is-object.ts'
 import { nodeTime } from '../../base/node-time.ts'
+import { runAtOnce } from '../../base/pauses/steps.ts'
 import type { LogEntry } from '../../catalog/audit-log/log-entry.ts'
 import type { ResourceChange } from '../../catalog/model/resource-change.ts'
 import { findWholeKey } from '../../catalog/model/segment-parts.ts'
@@ -99,7 +100,7 @@ function unapprovedIn(
   for (const entry of log.history(namespace, kind, key, searchedEntriesMax)) {
     const open = unknown.filter(({ environment, sinceMs }) => !found.has(environment) && sinceMs < Date.parse(entry.at))
     if (open.length === 0 || entry.node !== newest.node || isPermitted(entry)) break
-    const change = { kind, namespace, key, ...log.definitionsOf(entry) } as ResourceChange
+    const change = { kind, namespace, key, ...runAtOnce(log.readDefinitions(entry)) } as ResourceChange
     // The log does not say whether a switch-off was requested, so any counts as permitted.
     for (const { environment } of open)
       if (

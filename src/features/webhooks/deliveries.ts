@@ -1,6 +1,7 @@
 import type { Logger } from 'pino'
 import { deliveriesMax, pageEntriesMax } from '../../base/limits.ts'
 import { nodeTime } from '../../base/node-time.ts'
+import { runAtOnce } from '../../base/pauses/steps.ts'
 import { staggerMs } from '../../base/stagger-ms.ts'
 import type { LogEntry } from '../../catalog/audit-log/log-entry.ts'
 import { withScheduled } from '../../catalog/audit-log/scheduled-entries.ts'
@@ -41,7 +42,7 @@ const tooMany = 429
 
 export interface DeliveriesDeps {
   readonly hooks: Pick<Webhooks, 'list' | 'find' | 'disable'>
-  readonly log: Pick<Catalog['log'], 'definitionsOf' | 'query'>
+  readonly log: Pick<Catalog['log'], 'readDefinitions' | 'query'>
   readonly marks: DeliveryMarks
   /** The time of the restored backup, if any. A backup has no marks, so earlier messages count as delivered. */
   readonly backupWallMs?: () => number
@@ -130,7 +131,7 @@ export class Deliveries {
     for (const webhook of webhooks) {
       const type = webhookEventOf(webhook, entry)
       if (type === undefined) continue
-      const body = bodies.get(type) ?? bodyOf(type, entry, log.definitionsOf(entry))
+      const body = bodies.get(type) ?? bodyOf(type, entry, runAtOnce(log.readDefinitions(entry)))
       bodies.set(type, body)
       this.tell(webhook, { id: entry.id, at: entry.at, body }, restMs)
     }
@@ -213,7 +214,7 @@ export class Deliveries {
     const entry = withScheduled(entries, nodeTime.wallMs(), true).find((one) => one.id === id)
     const type = entry && webhookEventOf(stored.hook, entry)
     if (!type) return undefined
-    const body = bodyOf(type, entry, log.definitionsOf(entry))
+    const body = bodyOf(type, entry, runAtOnce(log.readDefinitions(entry)))
     const message = signedMessage(stored, { entryId: id, body, pageUrl }, nodeTime.wallMs())
     const response = await post(message, allowPrivate).catch((error: Error) => error)
     const result = resultOf(response)

@@ -1,3 +1,4 @@
+import { yieldEvery } from '../../base/pauses/yield-every.ts'
 import type { LogEntry } from '../../catalog/audit-log/log-entry.ts'
 import type { Permissions } from '../../catalog/audit-log/permissions.ts'
 import type { Catalog } from '../../catalog/ports.ts'
@@ -9,10 +10,10 @@ export function summaryOf(entry: LogEntry): object {
   return { ...common, explains: explains?.version, conflict: conflict || undefined }
 }
 
-/** Returns a change with the definitions before and after it, limited to what the view shows. */
-export function wholeOf(permissions: Permissions, log: Catalog['log'], entry: LogEntry): object {
+/** Returns a change with the definitions before and after it, limited to what the caller may see. */
+export async function readWholeEntry(permissions: Permissions, log: Catalog['log'], entry: LogEntry): Promise<object> {
   const { namespace, kind, key, registers } = entry
-  const { before, after, usersLeftOut } = log.definitionsOf(entry)
+  const { before, after, usersLeftOut } = await yieldEvery(log.readDefinitions(entry))
   const shown = (definition: unknown) => {
     if (typeof definition !== 'object' || definition === null) return null
     return kind === 'hook' ? permissions.hook(definition) : permissions.flag(definition)

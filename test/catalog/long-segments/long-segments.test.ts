@@ -330,7 +330,7 @@ test('an audit entry of a long segment shows the users that a write added and re
   await catalog.segments.patch(ns, 's', { description: 'd' }, writeAs(actor))
   const [described, changed, created] = catalog.log
     .query({ limit: 3 })
-    .entries.map((entry) => catalog.log.definitionsOf(entry))
+    .entries.map((entry) => runAtOnce(catalog.log.readDefinitions(entry)))
   expect(described).toEqual({
     before: { key: 's', namespace: ns },
     after: { key: 's', namespace: ns, description: 'd' },
@@ -361,4 +361,7 @@ test('reading the history of a long segment can pause after each stored entry', 
     await catalog.segments.put(ns, 's', { included: users.map((user) => prefix + user) }, writeAs(actor))
   expect(runAtOnce(catalog.segments.readHistory(ns, 's')).map(({ change }) => change)).toEqual(['updated', 'created'])
   expect([...catalog.segments.readHistory(ns, 's')]).toHaveLength(stored.log.size().entries)
+  const [replacement] = catalog.segments.history(ns, 's')
+  const parts = stored.log.query({ version: replacement!.version, limit: 100 }).entries
+  expect([...catalog.log.readDefinitions(replacement!)].length).toBeGreaterThan(2 * parts.length)
 })

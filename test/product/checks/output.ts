@@ -1,3 +1,4 @@
+import { runAtOnce } from '../../../src/base/pauses/steps.ts'
 import { defaultEnvironment } from '../../../src/evaluation/model/effective-settings.ts'
 import { bodyFor, summaryOf } from '../../../src/features/webhooks/chat.ts'
 import { bodyOf } from '../../../src/features/webhooks/message.ts'
@@ -35,7 +36,7 @@ export function* checkPrintable({ step, outcome: { out, err } }: Transition): It
 export function* checkChats({ world, after }: Transition): Iterable<string> {
   const { log } = world.bed.catalog
   const { entries } = log.query({ fromMs: after.atMs, limit: 20 })
-  const events = entries.map((entry) => bodyOf('flag.changed', entry, log.definitionsOf(entry)))
+  const events = entries.map((entry) => bodyOf('flag.changed', entry, runAtOnce(log.readDefinitions(entry))))
   const bodies = events.length > 1 ? [...events, summaryOf(events)] : events
   const texts = bodies.flatMap((body) =>
     (['slack', 'teams'] as const).flatMap((chat) => textsIn(bodyFor(chat, body, null))),

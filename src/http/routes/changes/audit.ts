@@ -7,7 +7,7 @@ import type { Flag, Segment } from '../../../evaluation/model/model.ts'
 import { administeringAll, overviewing, readingAll } from '../../access/access.ts'
 import { instant, key, trueOrFalse } from '../../schemas.ts'
 import type { App } from '../../types.ts'
-import { summaryOf, wholeOf } from '../../views/log-entry-view.ts'
+import { readWholeEntry, summaryOf } from '../../views/log-entry-view.ts'
 import { type Period, withScheduledWithin } from '../../views/scheduled-history.ts'
 
 const auditQuery = z.strictObject({
@@ -73,7 +73,9 @@ export function auditRoutes(app: App, { catalog }: { catalog: Catalog }): void {
       const seen = shown.filter((entry) =>
         permissions.seesEntry(entry, () => entry.after ?? log.definitionBefore(entry)),
       )
-      return { entries: seen.map((entry) => wholeOf(permissions, log, entry)), nextCursor }
+      const whole: object[] = []
+      for (const entry of seen) whole.push(await readWholeEntry(permissions, log, entry))
+      return { entries: whole, nextCursor }
     },
   })
 

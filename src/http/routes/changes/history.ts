@@ -13,7 +13,7 @@ import { ifMatch, invalid, missing, stale } from '../../openapi/operation.ts'
 import { keyParams, namespace, reason, writeQuery } from '../../schemas.ts'
 import type { RouteServices } from '../../services.ts'
 import type { App } from '../../types.ts'
-import { summaryOf, wholeOf } from '../../views/log-entry-view.ts'
+import { readWholeEntry, summaryOf } from '../../views/log-entry-view.ts'
 import { sendWritten } from '../../writes/writing.ts'
 
 const historyQuery = z.strictObject({
@@ -106,7 +106,7 @@ function historyRoutesOf<T extends Resource>(
       const history = await readVisible(request.permissions, request.query.namespace, key)
       const entry = history.find((candidate) => candidate.version === version)
       if (!entry) throw new FlagsError('NOT_FOUND', `The history of "${key}" has no version ${version}.`)
-      return wholeOf(request.permissions, log, entry)
+      return readWholeEntry(request.permissions, log, entry)
     },
   })
 

@@ -2,6 +2,7 @@ import { z } from 'zod'
 import { FlagsError, flagNotFound } from '../../../base/errors.ts'
 import { clientsNamedMax } from '../../../base/limits.ts'
 import { nodeTime } from '../../../base/node-time.ts'
+import { runAtOnce } from '../../../base/pauses/steps.ts'
 import type { Catalog } from '../../../catalog/ports.ts'
 import { isOnAt } from '../../../evaluation/compile/time/schedule.ts'
 import { defaultEnvironment, settingsIn } from '../../../evaluation/model/effective-settings.ts'
@@ -138,7 +139,7 @@ function switchOf(
   const steps = flag ? settingsIn(flag, environment).switchSchedule : []
   const later = flags.history(namespace, key, laterWritesMax).find((entry) => {
     if (!isOlder(version, entry.version)) return false
-    const { before, after } = log.definitionsOf(entry)
+    const { before, after } = runAtOnce(log.readDefinitions(entry))
     return isOn(before, Date.parse(entry.at)) !== isOn(after, Date.parse(entry.at))
   })
   return {
