@@ -11,6 +11,7 @@ import { readmeFigures } from './readme.ts'
 import { crowdTable, regionsTable, scaleTable } from './scale.ts'
 import { shapesTable, sizesTable } from './shapes.ts'
 import { smallTable, wearTable } from './small.ts'
+import { stallsTable } from './stalls.ts'
 import { testedClientsTable } from './tested-clients.ts'
 import { turnsTable } from './turns.ts'
 import { importWaitTable, writeRateTable } from './write-queue.ts'
@@ -28,6 +29,7 @@ export const documents: readonly { readonly path: string; readonly name: string;
   { path: 'docs/reference/performance.md', name: 'client times', text: clientTimesTable },
   { path: 'docs/reference/performance.md', name: 'client costs', text: clientCostsTable },
   { path: 'docs/reference/performance.md', name: 'latency', text: latencyTable },
+  { path: 'docs/reference/performance.md', name: 'stalls', text: stallsTable },
   { path: 'docs/reference/performance.md', name: 'sizes', text: sizesTable },
   { path: 'bench/details.md', name: 'shapes', text: shapesTable },
   { path: 'docs/reference/performance.md', name: 'peers', text: peersTable },
