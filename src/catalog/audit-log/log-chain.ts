@@ -1,11 +1,12 @@
 import type { Steps } from '../../base/pauses/steps.ts'
+import { mapInSteps } from '../../base/pauses/steps.ts'
 import type { RegisterRecord } from '../../crdt/register.ts'
 import type { LogEntry, Sha256 } from './log-entry.ts'
 
 /** The result of verifying the whole log. */
 export interface Verification {
   readonly entries: number
-  /** Entries whose `prev` is missing or was changed, and one entry of each incomplete write. No definitions. */
+  /** Entries whose `prev` is missing or was changed, and one entry of each incomplete write. */
   readonly broken: readonly LogEntry[]
   /** Register keys without a valid entry. */
   readonly unreadable: readonly string[]
@@ -24,6 +25,11 @@ export interface LogChain {
   hashOf(record: RegisterRecord): string
   /** Verifies all entries. A full log may have dropped part of its oldest write, so gaps there are allowed. */
   verify(records: readonly RegisterRecord[], isFull: boolean): Steps<Verification>
+}
+
+/** What verification keeps of an entry. Whole entries would take many times the memory of the compressed log. */
+interface Link extends Pick<LogEntry, 'version' | 'at' | 'prev' | 'resources'> {
+  readonly record: RegisterRecord
 }
 
 const decoder = new TextDecoder()
@@ -57,27 +63,26 @@ export function createLogChain({ sha256, read }: LogChainDeps): LogChain {
     hashOf: hashRecord,
     *verify(records, isFull) {
       const hashes = new Set<string>()
-      const entries: LogEntry[] = []
+      const links: Link[] = []
       const unreadable: string[] = []
       for (const record of records) {
         yield
         hashes.add(hashRecord(record))
         const entry = read(record)
-        // All definitions together would take many times the memory of the compressed log.
-        if (entry) entries.push({ ...entry, after: null, replaced: undefined, life: undefined, registers: [] })
+        if (entry)
+          links.push({ record, version: entry.version, at: entry.at, prev: entry.prev, resources: entry.resources })
         else unreadable.push(record.key)
       }
-      const oldest = entries.reduce((least, { version }) => (version < least ? version : least), '~')
+      const oldest = links.reduce((least, { version }) => (version < least ? version : least), '~')
       const isMissed = (version: string) => (isFull ? version > oldest : version >= oldest)
-      const incomplete = incompleteWrites(entries)
-      const broken = entries.filter((entry) => {
-        const { prev, version } = entry
-        return (
-          (prev && isMissed(prev.version) && !hashes.has(prev.hash)) || (isMissed(version) && incomplete.has(entry))
-        )
+      const incomplete = incompleteWrites(links)
+      const brokenLinks = links.filter((link) => {
+        const { prev, version } = link
+        return (prev && isMissed(prev.version) && !hashes.has(prev.hash)) || (isMissed(version) && incomplete.has(link))
       })
+      const broken = (yield* mapInSteps(brokenLinks, ({ record }) => read(record) ?? [])).flat()
       const digest = sha256([...hashes].sort().join('\n'))
-      const times = entries.map(({ at }) => at).sort()
+      const times = links.map(({ at }) => at).sort()
       const from = times[0]
       const to = times.at(-1)
       return { entries: records.length, broken, unreadable, digest, ...(from && to && { from, to }) }
@@ -86,8 +91,8 @@ export function createLogChain({ sha256, read }: LogChainDeps): LogChain {
 }
 
 /** Returns one entry from each write that is missing some. The chain only points to one entry per write. */
-function incompleteWrites(entries: readonly LogEntry[]): ReadonlySet<LogEntry> {
-  const counting = entries.filter(({ resources }) => resources !== undefined)
+function incompleteWrites(links: readonly Link[]): ReadonlySet<Link> {
+  const counting = links.filter(({ resources }) => resources !== undefined)
   const writes = Map.groupBy(counting, ({ version }) => version).values()
   return new Set(writes.flatMap((own) => own.slice(0, own.length < (own[0]?.resources ?? 0) ? 1 : 0)))
 }
