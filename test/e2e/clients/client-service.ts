@@ -99,7 +99,10 @@ export async function startService(
   })
   async function post<Result>(path: string, body: object): Promise<Result> {
     const headers = { 'content-type': 'application/json' }
-    const response = await fetch(`http://${address}${path}`, { method: 'POST', headers, body: JSON.stringify(body) })
+    const request = { method: 'POST', headers, body: JSON.stringify(body) }
+    const response = await fetch(`http://${address}${path}`, request).catch((cause) => {
+      throw new Error(`The ${language} service did not answer ${path}: ${errors}`, { cause })
+    })
     if (!response.ok) throw new Error(`${path} returns ${response.status}: ${errors}`)
     return JSON.parse((await response.text()) || 'null')
   }

@@ -322,7 +322,11 @@ describe('a client', () => {
   test('keeps reports that a proxy answers itself, unless it only rejects that report', async () => {
     const { balancer, send, client, experiment } = await startBalanced()
     await send('PUT', '/flags/half', half)
-    const group = await ClientGroup.start(client)
+    // A remote client reports no counts. The node counts each of its fetches instead.
+    const group = await ClientGroup.start(
+      client,
+      contractLanguages.filter((language) => language !== 'remote'),
+    )
     await group.expectSoon(status, { state: 'ready' })
     let outcomes = 0
     const buy = async (service: ClientService) => {
