@@ -65,6 +65,8 @@ export async function startService({
     }
     outgoing.writeHead(503).end()
   }).listen(0, '127.0.0.1')
+  // As in nginx. With Node's 5 seconds, a client on a busy machine can reuse a connection just as it closes.
+  server.keepAliveTimeout = 75_000
   await once(server, 'listening')
   balancer.url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`
 
