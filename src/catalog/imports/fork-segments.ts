@@ -65,7 +65,7 @@ function forkKey(key: string, environment: string, number: number): string {
 /** Returns the key that a fork had in its file, or undefined if the segment is not a fork for this environment. */
 export function parseForkKey(key: string, environment: string): string | undefined {
   const suffix = `.${environment}`
-  return [key, key.replace(/-\d+$/, '')].find((name) => name.endsWith(suffix))?.slice(0, -suffix.length)
+  return [key, key.replace(/-\d{1,9}$/, '')].find((name) => name.endsWith(suffix))?.slice(0, -suffix.length)
 }
 
 function* findUsedElsewhere(
