@@ -144,6 +144,17 @@ export const settings = {
     'true or false',
     readSwitch,
   ),
+  /** Off by default, because the changes made in a restore drill would reach production. */
+  rejoin: setting(
+    {
+      default: 'false',
+      help: 'Merge restored data with a cluster that was still running during the restore.',
+      mistakeIn: (text) =>
+        readSwitch(text) ? 'is for one start: a later drill could merge with production' : undefined,
+    },
+    'true or false',
+    readSwitch,
+  ),
   /** The new node id prevents that the copy and its original count as one node. */
   renameMesh: setting(
     {

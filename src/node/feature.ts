@@ -1,5 +1,6 @@
 import type { Logger } from 'pino'
 import type { Now } from '../base/clock.ts'
+import type { Uptime } from '../base/uptime.ts'
 import type { Catalog } from '../catalog/ports.ts'
 import type { Config } from '../config/config.ts'
 import type { KeyUses } from '../counters/key-uses.ts'
@@ -24,10 +25,31 @@ export interface NodeServices {
   readonly rank: () => number
   /** Returns the number of dead nodes. */
   readonly outOfReach: () => number
+  readonly uptime: ClusterUptime
   /** The flags and the clocks of the live peers. */
   readonly rules: Pick<Collection, 'get' | 'peers' | 'root'>
   /** Calls `listener` with every event of the ruleset's collection. */
   readonly onEvent: (listener: (event: ReplicaEvent) => void) => void
+}
+
+/** When the cluster as a whole was serving flags. */
+export interface ClusterUptime {
+  readonly known: Uptime
+  /** Adds what the live peers know. */
+  askPeers(): Promise<void>
+  /** Records on disk that this node is still serving. */
+  save(): Promise<void>
+  addRepair(repair: OutageRepair): void
+}
+
+/** Corrects data after an outage. */
+export interface OutageRepair {
+  /** True if it has to run before the node serves. */
+  isPending(): boolean
+  /** True if a missing node may know better. It then runs again before each new peer gets the result. */
+  isProvisional(): boolean
+  /** Must not reject. */
+  run(): Promise<void>
 }
 
 /** A server of a feature on another port. */

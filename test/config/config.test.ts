@@ -57,6 +57,7 @@ test('without options or variables the defaults of the contract hold', () => {
     logEntriesMax: 100_000,
     logMs: 7_776_000_000,
     logBytesMax: 1e8,
+    rejoin: false,
     renameMesh: false,
     rulesetBytesMax: 1e8,
     usageBytesPerSecond: 2_048,

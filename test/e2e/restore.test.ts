@@ -127,6 +127,32 @@ test('--restore stays out of a cluster that once recovered from the same file', 
   )
 })
 
+test.each(['kept running', 'has restarted', 'was replaced'])(
+  'a drill stays apart from a production node that %s, until --rejoin',
+  async (history) => {
+    const { cluster, original, file, ...stored } = await backUp(2)
+    const dataDir = makeDirectory()
+    const isolated = await start(cluster, [], dataDir)
+    expect(await run(isolated, 'restore-backup', file)).toMatchObject({ code: 0 })
+    await ask(isolated, 'DELETE', '/flags/f0')
+    await isolated.end('SIGTERM')
+    let production = history === 'was replaced' ? await start(cluster, await seedOf(original)) : original
+    if (history !== 'kept running') await original.end('SIGTERM')
+    if (history === 'has restarted') production = await start(cluster, [], stored.dataDir)
+    const seed = await seedOf(production)
+
+    const drill = await start(cluster, seed, dataDir)
+    await expect.poll(async () => JSON.stringify(await meshOf(drill))).toContain('--rejoin')
+    expect(await ask(production, 'POST', '/flags', { key: 'later' })).toMatchObject({ status: 201 })
+    expect(await flagKeysOf(production)).toEqual(new Set(['f0', 'f1', 'later']))
+    expect(await flagKeysOf(drill)).toEqual(new Set(['f1']))
+    await drill.end('SIGTERM')
+
+    await convergence([production, await start(cluster, [...seed, '--rejoin'], dataDir)])
+    expect(await flagKeysOf(production)).toEqual(new Set(['f1', 'later']))
+  },
+)
+
 test('a backup that has lost a record is rejected', async () => {
   const [{ file }, node] = await Promise.all([backUp(2), start()])
   edit(file, "DELETE FROM register WHERE key LIKE '%|f1|%'")

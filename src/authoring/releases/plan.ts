@@ -24,7 +24,7 @@ export function listPercentages({ weights, schedule = [] }: Rollout, variation: 
   return [{ weights }, ...schedule].map((step) => percentageOf(step.weights, variation))
 }
 
-export function withoutClock({ delayMs: _d, suspendedAt: _s, asOf: _a, ...plan }: Release): Release {
+export function withoutClock({ delayMs: _d, suspendedAt: _s, afterOutage: _o, asOf: _a, ...plan }: Release): Release {
   return plan
 }
 

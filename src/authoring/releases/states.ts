@@ -21,6 +21,7 @@ import {
  * | any | `release`, `release --resume` | running | `planRelease` |
  * | running | a step is due, or `release --next` | running, finished | the schedule, or `nextStepPatch` |
  * | running | nobody is served the rollout, or its guard is blind | suspended | `suspend` |
+ * | running | the whole cluster was down | suspended, then running | `holdForOutage`, `resumeAfterOutage` |
  * | any | the flag goes on, or a write brings the steps back | running | `resume` |
  * | running, suspended | a person, a guard or an alert fixes the percentage | paused | `pausePatch` |
  * | running, suspended | a guard, an alert or `off --hold` turns the flag off | stopped | `withoutPendingSteps` |

@@ -204,6 +204,7 @@ const releaseSchema = z
     dates: z.array(instantSchema).optional(),
     delayMs: z.int().min(0).optional(),
     suspendedAt: instantSchema.optional(),
+    afterOutage: z.boolean().optional(),
     asOf: instantSchema.optional(),
   })
   .meta({ id: 'Release' })

@@ -13,6 +13,7 @@ import type { WriteRequest } from '../../catalog/writes/write-options.ts'
 import type { WriteSlot } from '../../catalog/writes/write-slot.ts'
 import { rolloutIn } from '../../evaluation/model/served.ts'
 import { sameJson } from '../../evaluation/model/values/same-json.ts'
+import type { ClusterUptime } from '../../node/feature.ts'
 import type { Collection } from '../../replica/ports.ts'
 import type { Compared } from '../experiments/model/comparisons-in-force.ts'
 import type { KeptOutcomes } from '../experiments/outcomes.ts'
@@ -22,6 +23,7 @@ import { GuardChecker } from './model/guard-checker.ts'
 import type { FlagChange } from './model/guard-stop.ts'
 import { RateHistory } from './model/rate-history.ts'
 import type { WaitingReleases } from './model/waiting-releases.ts'
+import { ReleaseRepair } from './release-repair.ts'
 
 const checkEveryMs = 3_000
 /** Errors of a change to a flag that was changed or deleted meanwhile. */
@@ -32,6 +34,7 @@ export interface AutomationDeps {
   readonly outcomes: KeptOutcomes
   readonly releases: WaitingReleases
   readonly refreshServices: (nowMs: number) => Promise<void>
+  readonly uptime: ClusterUptime
   readonly nodeName: string
   /** The position of this node among the live nodes. */
   readonly rank: () => number
@@ -49,6 +52,9 @@ export function automateRollouts(deps: AutomationDeps) {
   const bandits = new BanditUpdater(outcomes.tracker, deps.catalog.ruleset)
   const rates = new RateHistory(outcomes.tracker)
   const stopped = new AbortController()
+  const writeClock = (change: FlagChange) => writeChange(change, releaseActor, 'automation', deps)
+  const repair = new ReleaseRepair({ ...deps, ruleset: deps.catalog.ruleset, write: writeClock })
+  deps.uptime.addRepair(repair)
 
   async function checkRollouts(): Promise<void> {
     const { guarded, bandits: moved, waiting, ids } = outcomes.inForce()
@@ -69,8 +75,11 @@ export function automateRollouts(deps: AutomationDeps) {
     await Promise.all(stops)
     await deps.refreshServices(now().wallMs)
     for (const step of releases.judge(now().wallMs, rank())) void writeChange(step, releaseActor, 'step', deps)
+    // Until the repair at startup has run, a release may appear to be further along than it is.
+    if (!deps.uptime.known.isServing) return
+    repair.check()
     for (const change of findClockChanges(deps.catalog.ruleset, releases.list(now().wallMs), now().wallMs))
-      void writeChange(change, releaseActor, 'automation', deps)
+      void writeClock(change)
   }
 
   function* judgeGuards(rollout: Compared): Steps<FlagChange | undefined> {

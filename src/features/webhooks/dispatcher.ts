@@ -2,14 +2,13 @@ import type { Logger } from 'pino'
 import type { Now } from '../../base/clock.ts'
 import { deliveriesMax } from '../../base/limits.ts'
 import { forEachYielding, yieldEvery } from '../../base/pauses/yield-every.ts'
-import { wallMsOf } from '../../base/register.ts'
-import { restoreMarkerKey } from '../../base/register-keys.ts'
 import type { LogEntry } from '../../catalog/audit-log/log-entry.ts'
 import { scheduledBefore, scheduledEntry } from '../../catalog/audit-log/scheduled-entries.ts'
 import type { DueChange } from '../../catalog/model/schedule.ts'
 import type { Catalog } from '../../catalog/ports.ts'
 import type { NodeServices } from '../../node/feature.ts'
 import type { ReplicaEvent } from '../../replica/ports.ts'
+import { readRestoreMarker } from '../../replica/restore-marker.ts'
 import { Deliveries } from './deliveries.ts'
 import { DeliveryMarks } from './delivery-marks.ts'
 import type { News } from './message.ts'
@@ -47,7 +46,7 @@ export function deliverWebhooks(deps: WebhookDeps) {
   const { hooks } = deps
   const { log } = catalog
   const marks = shareMarks({ counting, counters, now })
-  const backupWallMs = () => wallMsOf(deps.rules.get(restoreMarkerKey)?.stamp ?? '')
+  const backupWallMs = () => readRestoreMarker(deps.rules)?.backupWallMs ?? 0
   const deliveries = new Deliveries({ hooks, log, marks, backupWallMs, rank, allowPrivate, pageUrl, logger })
   const startedMs = now().wallMs
 

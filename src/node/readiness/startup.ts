@@ -38,6 +38,8 @@ export interface StartupDeps {
   readonly isEmpty: () => boolean
   /** Resolves when the node evaluates with everything that it has received. Returns undefined if it already does. */
   readonly activation: () => Promise<void> | undefined
+  /** The last step before the node serves. Returns undefined if there is nothing to do. */
+  readonly repair?: () => Promise<unknown> | undefined
   /** The progress of the first synchronization, or null if none is running. */
   readonly joining: () => Progress | null
   /** The URL at which peers must reach this node. */
@@ -208,10 +210,9 @@ export class Startup {
   /** A large change is prepared in the background before it takes effect. Later ones do not delay the node. */
   #becomeWhenActive(): void {
     if (this.#ready || this.#isActivating) return
-    const activation = this.#deps.activation()
-    this.#isActivating = activation !== undefined
-    if (activation) void activation.then(() => this.#become())
-    else this.#become()
+    this.#isActivating = true
+    const after = (work: Promise<unknown> | undefined, next: () => void) => (work ? void work.then(next) : next())
+    after(this.#deps.activation(), () => after(this.#deps.repair?.(), () => this.#become()))
   }
 
   #become(): void {

@@ -12,11 +12,12 @@ import type { WriteFence } from '../../catalog/writes/write-fence.ts'
 import type { Config } from '../../config/config.ts'
 import { emptyRoot } from '../../crdt/digest.ts'
 import type { RegisterRecord } from '../../crdt/register.ts'
-import { makeStamp, noStamp } from '../../crdt/stamp.ts'
 import type { RestoreUpload } from '../../http/services.ts'
 import { memoryBytes, memoryToRestore } from '../../http/transport/memory.ts'
+import { isLive } from '../../mesh/membership/member-table.ts'
 import type { Mesh } from '../../mesh/mesh.ts'
 import type { Collection } from '../../replica/ports.ts'
+import { encodeRestoreMarker } from '../../replica/restore-marker.ts'
 import { type Backup, type RestorePlan, restoredRecords, verifyBackup } from '../../storage/backup.ts'
 import { temporaryPathIn } from '../../storage/data-directory.ts'
 import { findMallocTrim } from '../../storage/freed-memory.ts'
@@ -29,7 +30,7 @@ const checkEveryMs = 100
 
 export interface RestorerDeps {
   readonly config: Pick<Config, 'cluster' | 'dataDir' | 'newMesh'>
-  readonly mesh: Pick<Mesh, 'hasSilentSeed'>
+  readonly mesh: Pick<Mesh, 'hasSilentSeed' | 'membership'>
   readonly store: SqliteStore
   readonly rules: Collection
   readonly catalog: CatalogCore
@@ -68,15 +69,22 @@ export class Restorer {
 
   /** Throws TOO_LARGE if the node would run out of memory, now and at every restart. */
   async plan(backup: Backup, options: { readonly isClone?: boolean | undefined } = {}): Promise<RestorePlan> {
-    const { config, now } = this.#deps
+    const { config, mesh, now } = this.#deps
     const neededBytes = memoryToRestore(backup)
     if (neededBytes > memoryBytes()) {
       const message = `The backup needs at least ${Math.ceil(neededBytes / 2 ** 20)} MB of memory on each node. Nothing was changed. Give the nodes more memory.`
       throw new FlagsError('TOO_LARGE', message)
     }
-    // A time in the future would silence the webhooks until then.
-    const stamp = makeStamp(Math.floor(Math.min(backup.createdWallMs, now().wallMs)), 0, backup.id)
-    const marker = { key: restoreMarkerKey, stamp, seen: noStamp, value: new TextEncoder().encode('{"schema":1}') }
+    const restoredWallMs = Math.floor(now().wallMs)
+    const marker = encodeRestoreMarker(backup.id, {
+      // A time in the future would silence the webhooks until then.
+      backupWallMs: Math.min(backup.createdWallMs, restoredWallMs),
+      restoredWallMs,
+      members: mesh.membership
+        .members()
+        .filter(isLive)
+        .map(({ id }) => id),
+    })
     const isClone = options.isClone || (backup.cluster !== null && backup.cluster !== config.cluster)
     const plan = { backup, marker, isClone, replacements: new Map<string, RegisterRecord>() }
     await forEachYielding(restoredRecords(plan), (record) => {

@@ -1,5 +1,6 @@
 import { pino } from 'pino'
 import { nodeTime } from '../../../src/base/node-time.ts'
+import { Uptime } from '../../../src/base/uptime.ts'
 import type { Catalog } from '../../../src/catalog/ports.ts'
 import { readConfig } from '../../../src/config/config.ts'
 import { KeyUses } from '../../../src/counters/key-uses.ts'
@@ -25,6 +26,8 @@ export function createMemoryFeatures(
   { usage = createMemoryUsage(), logger = pino({ level: 'silent' }), keyUses = new KeyUses('0000000000000001') } = {},
 ) {
   const { evaluations, counters } = usage
+  const known = new Uptime()
+  known.startServing(0)
   const all = createFeatures({
     catalog,
     config: { ...defaults, ...settings } as NodeServices['config'],
@@ -40,6 +43,7 @@ export function createMemoryFeatures(
       listen: () => undefined,
     },
     keyUses,
+    uptime: { known, askPeers: async () => {}, save: async () => {}, addRepair() {} },
     rank: () => 0,
     outOfReach: () => 0,
     rules: { get: () => undefined, peers: () => [], root: catalog.root },

@@ -93,7 +93,8 @@ function carryPlan(former: Rollout | undefined, edited: Rollout): Rollout {
 
   const [release, inferred] = [findRelease(former), findRelease(rollout)]
   if (isSamePlan(release, inferred)) return rollout
-  if (release) return { ...rollout, release: withoutUndefined({ ...release, suspendedAt: undefined }) }
+  if (release)
+    return { ...rollout, release: withoutUndefined({ ...release, suspendedAt: undefined, afterOutage: undefined }) }
   // An empty plan keeps a guarded schedule from being taken for a release.
   return inferred ? { ...rollout, release: { variation: inferred.variation, percentages: [] } } : rollout
 }
@@ -115,6 +116,8 @@ function setClock(
   const [former, settings] = [before && settingsIn(before, environment), settingsIn(after, environment)]
   // Only the node's automation knows whether a guard is blind.
   const isHeld = write.options.kind === 'automation' && isSuspended(release, nowMs)
+  // The steps keep their times until the nodes agree on when the outage began.
+  if (isHeld && release.afterOutage) return unchanged
   const isOn = isOnAt(settings, nowMs) && !isHeld && !findBlocker(after, environment, nowMs, write.stored.flag)
   if (!isOn && !(former && isOnAt(former, nowMs)) && !canBeOn(settings)) {
     const isIndependent = isInitialized(write.environments) || settings.targeting.fallthrough !== after.fallthrough

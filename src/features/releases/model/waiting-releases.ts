@@ -5,6 +5,7 @@ import { findRelease, splitSchedule } from '../../../authoring/releases/plan.ts'
 import { atTime } from '../../../authoring/releases/states.ts'
 import { wallMsOf } from '../../../base/register.ts'
 import { staggerMs } from '../../../base/stagger-ms.ts'
+import type { Uptime } from '../../../base/uptime.ts'
 import {
   defaultEnvironment,
   listFlagEnvironments,
@@ -50,6 +51,7 @@ export interface WaitingReleasesDeps {
   /** Returns the API keys that evaluate a guarded flag, by the ID of its comparison, as far as they are known. */
   readonly listServices?: (id: string) => readonly string[] | undefined
   readonly ruleset: Pick<Ruleset, 'flag' | 'lastWrites' | 'stops'>
+  readonly uptime?: { readonly known: Pick<Uptime, 'downtimeSince'> }
   readonly inForce: () => Pick<InForce, 'waiting' | 'guarded'>
   /** The number of dead nodes. Their guards and their users can have stopped the release. */
   readonly outOfReach: () => number
@@ -137,7 +139,9 @@ export class WaitingReleases {
       ...(isHeld ? ['its kill switch to be released'] : []),
       ...this.meshObstacles(),
     ])
-    return { id, flag, environment: owner, dueMs: Math.max(startMs, ...switchedMs) + everyMs, users, lacks: [...lacks] }
+    const sinceMs = Math.max(startMs, ...switchedMs)
+    const dueMs = sinceMs + everyMs + (this.#deps.uptime?.known.downtimeSince(sinceMs, nowMs) ?? 0)
+    return { id, flag, environment: owner, dueMs, users, lacks: [...lacks] }
   }
 
   /** Returns a clock-driven release if its guard is blind. `findClockChanges` then suspends it. */

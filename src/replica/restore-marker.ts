@@ -1,0 +1,31 @@
+import { wallMsOf } from '../base/register.ts'
+import { restoreMarkerKey } from '../base/register-keys.ts'
+import type { RegisterRecord } from '../crdt/register.ts'
+import { makeStamp, noStamp } from '../crdt/stamp.ts'
+import type { Collection, NodeId } from './ports.ts'
+
+/** Describes the cluster's latest restore. It replicates with the data. */
+export interface RestoreMarker {
+  readonly backupWallMs: number
+  /** 0 if unknown. */
+  readonly restoredWallMs: number
+  /** The peers that took part. */
+  readonly members: readonly NodeId[]
+}
+
+export function encodeRestoreMarker(backupId: string, marker: RestoreMarker): RegisterRecord {
+  const value = new TextEncoder().encode(JSON.stringify({ schema: 1, ...marker }))
+  return { key: restoreMarkerKey, stamp: makeStamp(marker.restoredWallMs, 0, backupId), seen: noStamp, value }
+}
+
+export function readRestoreMarker(rules: Pick<Collection, 'get'>): RestoreMarker | undefined {
+  const { stamp = '', value } = rules.get(restoreMarkerKey) ?? {}
+  if (!value) return undefined
+  // The first markers had no fields, and the backup's time in their stamp.
+  const defaults = { backupWallMs: wallMsOf(stamp), restoredWallMs: 0, members: [] }
+  try {
+    return { ...defaults, ...JSON.parse(new TextDecoder().decode(value)) }
+  } catch {
+    return defaults
+  }
+}

@@ -1,0 +1,92 @@
+import { expect, test } from 'vitest'
+import { percentageOf } from '../../src/authoring/releases/plan.ts'
+import type { Rollout } from '../../src/evaluation/model/model.ts'
+import { weightsOf } from '../../src/evaluation/model/served.ts'
+import { ask, convergence, meshOf } from '../support/cluster/api.ts'
+import { makeDirectory, type NodeProcess, runMain, startNode, uniqueCluster } from '../support/cluster/node-process.ts'
+
+const hourMs = 3_600_000
+const clock = new URL('../compatibility/clock.ts', import.meta.url)
+const run = (node: NodeProcess, ...args: string[]) => runMain(args, { FLAGS_URL: node.url })
+
+/** Returns a function that starts the same node again, with its clock some hours ahead. */
+function createMachine(cluster: string) {
+  const dataDir = makeDirectory()
+  return async (hours: number, seed?: NodeProcess) => {
+    const seeds = seed ? ['--seeds', (await meshOf(seed)).members[0]?.address ?? ''] : []
+    const env = { NODE_OPTIONS: `--import=${clock}`, PROMISES_CLOCK_MS: String(hours * hourMs) }
+    return startNode({ dataDir, cluster, env, args: ['--multicast', 'off', ...seeds] })
+  }
+}
+
+async function release(node: NodeProcess) {
+  await ask(node, 'POST', '/flags', { key: 'f', enabled: false })
+  const result = await run(node, 'release', 'f', '--steps', '5,25,100', '--every', '1h', '--guard', 'error')
+  expect(result).toMatchObject({ code: 0 })
+}
+
+async function percentages(node: NodeProcess, ...hours: number[]) {
+  const fallthrough = (await ask(node, 'GET', '/flags/f'))?.body.fallthrough as { rollout: Rollout }
+  return hours.map((hour) => percentageOf(weightsOf(fallthrough, Date.now() + hour * hourMs), 'on'))
+}
+
+test.each(['SIGTERM', 'SIGKILL'] as const)(
+  'a release stands still while its only node is down after %s',
+  async (signal) => {
+    const start = createMachine(uniqueCluster())
+    let node = await start(0)
+    await release(node)
+    // The first outage ends before a step is due.
+    for (const hours of [0.8, 24]) {
+      await node.end(signal)
+      node = await start(hours)
+      expect(await percentages(node, hours, hours + 0.9, hours + 1.1, hours + 2.1)).toEqual([5, 5, 25, 100])
+    }
+  },
+)
+
+test('after an outage, a release waits for all nodes', async () => {
+  const cluster = uniqueCluster()
+  const [startA, startB] = [createMachine(cluster), createMachine(cluster)]
+  const a = await startA(0)
+  const b = await startB(0, a)
+  await release(a)
+  await convergence([a, b])
+  await a.end('SIGTERM')
+  await b.end('SIGKILL')
+
+  const first = await startA(24)
+  expect(await percentages(first, 24, 48)).toEqual([5, 5])
+  expect((await run(first, 'rollouts')).out).toContain('until all nodes are back')
+  const second = await startB(24, first)
+  expect(await percentages(second, 24)).toEqual([5])
+  await expect.poll(() => percentages(second, 24.9, 25.1, 26.1)).toEqual([5, 25, 100])
+})
+
+test('a node that restarts alone does not rewind a release that its peer kept serving', async () => {
+  const cluster = uniqueCluster()
+  const [startA, startB] = [createMachine(cluster), createMachine(cluster)]
+  const a = await startA(0)
+  const b = await startB(0, a)
+  const weights = (on: number) => [
+    { variation: 'on', weight: on },
+    { variation: 'off', weight: 10_000 - on },
+  ]
+  const guards = JSON.parse('[{"event": "error", "against": "off", "then": "off"}]')
+  const schedule = [{ at: new Date(Date.now() + 15_000).toISOString(), weights: weights(10_000) }]
+  const fallthrough = { rollout: { weights: weights(500), schedule, guards } }
+  await ask(b, 'POST', '/flags', { key: 'f', enabled: true, fallthrough })
+  await b.end('SIGTERM')
+  await expect.poll(() => percentages(a, 0), { timeout: 60_000 }).toEqual([100])
+
+  const alone = await startB(0)
+  expect(await percentages(alone, 0)).toEqual([5])
+  await alone.end('SIGTERM')
+  let isMerged = false
+  const merging = startB(0, a)
+    .then((back) => convergence([a, back]))
+    .finally(() => (isMerged = true))
+  while (!isMerged) expect(await percentages(a, 0)).toEqual([100])
+  await merging
+  expect(await percentages(a, 0)).toEqual([100])
+})

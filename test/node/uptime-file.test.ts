@@ -1,0 +1,23 @@
+import { cpSync } from 'node:fs'
+import { expect, test } from 'vitest'
+import { openUptimeFile } from '../../src/node/recovery/uptime-file.ts'
+import { makeDirectory } from '../support/cluster/node-process.ts'
+
+const dayMs = 86_400_000
+const at = (wallMs: number) => () => ({ wallMs, monotonicMs: 0 })
+
+test.each([
+  { name: 'a restart', storedWallMs: dayMs, outages: [[dayMs, 3 * dayMs]] },
+  { name: 'a copy', storedWallMs: dayMs, isCopy: true, outages: [] },
+  { name: 'a lost database', storedWallMs: 0, outages: [] },
+  { name: 'a run of an earlier release', storedWallMs: 2 * dayMs, outages: [] },
+])('the outages known after $name', async ({ storedWallMs, isCopy, outages }) => {
+  const [original, copy] = [makeDirectory(), makeDirectory()]
+  const before = await openUptimeFile(original, 0, at(dayMs))
+  before.uptime.startServing(0)
+  await before.close()
+  cpSync(original, copy, { recursive: true })
+  const after = await openUptimeFile(isCopy ? copy : original, storedWallMs, at(3 * dayMs))
+  await after.close()
+  expect(after.uptime.outages(3 * dayMs)).toEqual(outages)
+})
