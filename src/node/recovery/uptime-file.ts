@@ -5,8 +5,8 @@ import { memoryOnly } from '../../config/config.ts'
 import { parseFields } from '../../mesh/transport/fields.ts'
 import { OriginalFile } from '../../storage/original-file.ts'
 
-/** After a crash, an outage appears to have begun up to this much earlier. */
-const saveEveryMs = 60_000
+/** After a crash, an outage appears to have begun up to this much earlier. Saving more often would wear SD cards. */
+const saveEveryMs = 300_000
 
 export interface UptimeFile {
   readonly uptime: Uptime
