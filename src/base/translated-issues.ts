@@ -2,17 +2,17 @@ import type { InputIssue } from './errors.ts'
 
 /** Returns an issue of a translated definition with the path of its original. */
 export function translatedIssue(origin: string, { path, message }: InputIssue): InputIssue {
-  return { path: origin, message: path === '' ? message : `(here ${path}) ${message}` }
+  return { path: origin, message: path === '' ? message : `(imported as ${path}) ${message}` }
 }
 
 /** The environment at the beginning of a path. Names with other characters are quoted. */
-const inEnvironment = /^\(here environments(?:\.[^.[\]]+|\["(?:[^"\\]|\\.)*"\])\.?/
+const inEnvironment = /^\(imported as environments(?:\.[^.[\]]+|\["(?:[^"\\]|\\.)*"\])\.?/
 
 /** Removes the issues that environments of a translated definition repeat. */
 export function withoutRepeated(issues: readonly InputIssue[]): InputIssue[] {
   const seen = new Set<string>()
   return issues.filter(({ path, message }) => {
-    const text = `${path} ${message.replace(inEnvironment, '(here ')}`
+    const text = `${path} ${message.replace(inEnvironment, '(imported as ')}`
     return !seen.has(text) && seen.add(text)
   })
 }

@@ -52,9 +52,9 @@ function explain(peer: Address, registerKeys: readonly string[]): string {
   const names = [...new Set(registerKeys.map(describeRegister))].sort()
   const rest = names.length > namedMax ? ` and ${names.length - namedMax} more` : ''
   return (
-    `The data of this node is too old to merge with ${peer}, which lacks ${names.slice(0, namedMax).join(', ')}${rest}. ` +
+    `This node's data is too old to merge with ${peer}, which lacks ${names.slice(0, namedMax).join(', ')}${rest}. ` +
     'It may have deleted them, because version 0.4.0 and earlier forget deletions after 30 days. Nothing was removed. ' +
-    'To join that mesh, start this node with an empty data directory. To use this data, start it without those peers.'
+    'To join that cluster, start this node with an empty data directory. To use this data, start it without those peers.'
   )
 }
 

@@ -93,7 +93,7 @@ export class LocalWrites {
     const isClockTrusted = this.#clockCheck.judge(now)
     if (!isClockTrusted) {
       const message =
-        'The clock of this node differs from at least half of its peers. Nothing was changed. Correct the clock, or use another node.'
+        "This node's clock disagrees with at least half of its peers. Nothing was changed. Correct the clock, or use another node."
       throw new FlagsError('CLOCK_UNTRUSTED', message, { retryAfterSeconds: 30 })
     }
   }

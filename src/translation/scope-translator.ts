@@ -10,7 +10,7 @@ import type { Step, Translation } from './translation.ts'
 const tooLarge = 'it is one of the largest flags, and all flags together exceed the limit of the format'
 
 export function reasonAgainstChild({ server }: { readonly server: string }, parent: string): string {
-  return `it depends on "${parent}", which the format of ${server} does not support`
+  return `it depends on "${parent}", which ${server}'s format cannot express`
 }
 
 /** A segment that SDKs receive, with the number of flags that need it. */

@@ -65,8 +65,8 @@ export async function readClientPackage(folder: string, file = 'client.tgz'): Pr
   } catch (error) {
     const { stderr, message } = error as Error & { readonly stderr?: string }
     if (!existsSync(script))
-      throw new FlagsError('NOT_FOUND', 'This installation lacks the client. Install Flags again.')
-    const advice = 'To see the reason again, run in the checkout of the node: node scripts/build.mjs client'
+      throw new FlagsError('NOT_FOUND', 'The client is missing from this installation. Reinstall Flags.')
+    const advice = 'To see why, run this in the checkout: node scripts/build.mjs client'
     throw new FlagsError('NOT_FOUND', `The client package could not be built. ${stderr || message}\n${advice}`)
   }
 }

@@ -101,8 +101,7 @@ async function connectTo(socketPath: () => string): Promise<Socket> {
 const gone: Problem = {
   status: 503,
   title: 'Service Unavailable',
-  detail:
-    'The main thread of this node does not respond, because it is stopping or recovering. Retry, or use another node.',
+  detail: 'This node is not responding because it is shutting down or recovering. Retry, or use another node.',
   code: 'OVERLOADED',
 }
 

@@ -87,7 +87,13 @@ function applyStops(
   }
   for (const { stop, name, verdict } of covered) {
     if (verdict === 'warn' && stop.action === 'off' && goesOn(before, flag, name, nowMs))
-      warn('SWITCH_OFF_ENDED', name, 'enabled', stop, 'is turned on, although CAUSE. Use off --hold to prevent this')
+      warn(
+        'SWITCH_OFF_ENDED',
+        name,
+        'enabled',
+        stop,
+        'goes back on even though CAUSE. To keep a flag off, use off --hold',
+      )
   }
   const stopped = intent.stop?.held ? intent.stop.environments : []
   for (const name of stopped) flag = withoutPendingSteps(flag, name, nowMs, listIndependent(write, flag.namespace))

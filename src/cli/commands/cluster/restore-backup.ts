@@ -41,7 +41,7 @@ export function addRestoreBackupCommand(program: Command, start: Start): void {
         report,
         () => `Restored the backup of ${origin} from ${createdAt}. Flags: ${flags}. Nodes: ${nodes}.\n`,
       )
-      terminal.err('It lacks all later changes, so repeat any switch-offs and key revocations since then.\n')
+      terminal.err('Later changes are lost, so repeat any switch-offs and key revocations made since then.\n')
     }),
   )
 }

@@ -108,7 +108,7 @@ export function addImportCommand(
         )
         await tell(session, report)
         if (report.skipped?.length && !options.skipInvalid)
-          session.terminal.err('The import rejects the project because of the skipped parts. Add --skip-invalid.\n')
+          session.terminal.err('The real import will fail on the parts listed as skipped. Add --skip-invalid.\n')
         return
       }
       // Only deletions need a confirmation, so that scripts in a terminal do not wait.
@@ -179,7 +179,9 @@ async function postImport(
     return { report: (await response.json()) as ImportReport, version: response.headers.get('flags-write') }
   } catch (error) {
     if (skipInvalid || !(error instanceof RejectedError) || error.code !== 'INVALID') throw error
-    const advice = 'To import everything else, add --skip-invalid.'
+    // Without faults, the request as a whole is wrong, and there is nothing to skip.
+    if (error.faults.length === 0) throw error
+    const advice = 'To leave out invalid flags and segments, add --skip-invalid.'
     throw new RejectedError(error.status, `${error.detail} ${advice}`, error.faults, error.code)
   } finally {
     progress.stop()
@@ -226,6 +228,8 @@ async function tell({ print, terminal, warn }: Session, report: ImportReport): P
   await print(report, () => describeReport(report, terminal))
   const { flags, segments, skipped = [] } = report
   const found = [flags, segments].flatMap(({ created, updated, unchanged }) => [created, updated, unchanged])
-  if (found.every((count) => count === 0) && skipped.length === 0)
-    warn('the document contains no flags and no segments')
+  if (found.some((count) => count > 0)) return
+  warn(
+    skipped.length > 0 ? 'nothing to import: everything was skipped' : 'the document contains no flags and no segments',
+  )
 }

@@ -30,7 +30,7 @@ export const findStaleFlags = readingTool({
     const shown = stale.slice(0, shownMax)
     const definitions = await definitionsOf(shown, api)
     const since = new Date(nodeTime.wallMs() - Number(report.days) * dayMs).toISOString()
-    const none = `No flag was unused, or had the same value for all users, for ${report.days} days. The mesh counts evaluations since countedSince.`
+    const none = `No flag was unused, or had the same value for all users, for ${report.days} days. Evaluations have been counted since countedSince.`
     return {
       total: stale.length,
       countedSince: report.countedSince,

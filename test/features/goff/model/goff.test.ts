@@ -82,7 +82,7 @@ test.each<[what: string, flag: object, fault: string]>([
   [
     'a variation that there is not',
     { defaultRule: { variation: 'z' } },
-    '["new cart"] (here fallthrough.variation) refers',
+    '["new cart"] (imported as fallthrough.variation) refers',
   ],
   ['a rule that serves nothing', { defaultRule: {} }, '["new cart"].defaultRule serves nothing'],
   [
