@@ -26,10 +26,10 @@ func (s *store) restore(path string, options Options) error {
 	if saved.Requested != options.scope().Encode() {
 		return errors.New("the file belongs to another namespace or environment")
 	}
-	// Caches from earlier releases have no digest, and a rotated key has another one.
-	if saved.KeyDigest != "" && saved.KeyDigest != options.keyDigest() && options.Environment == "" {
-		return errors.New("it was written with another API key. Set Environment to keep it when keys change")
+	if saved.KeyDigest != "" && saved.KeyDigest != options.keyDigest() {
+		return errors.New("it was written with another API key. Set Namespace and Environment to keep it when keys change")
 	}
+	// Caches from earlier releases have no digest.
 	if options.APIKey != "" && saved.KeyDigest != options.keyDigest() {
 		options.Logger.Warn("using a cache that may belong to another API key's environment or namespace", "path", path)
 	}

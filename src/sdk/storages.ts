@@ -21,7 +21,7 @@ export async function openStorages(
   {
     use,
     ...deps
-  }: Omit<CacheDeps, 'cache' | 'owner' | 'namedScope' | 'dependsOnKey'> & {
+  }: Omit<CacheDeps, 'cache' | 'owner' | 'dependsOnKey'> & {
     readonly use: (saved: SavedContent) => unknown
   },
 ): Promise<Storages> {
@@ -30,9 +30,8 @@ export async function openStorages(
   const owner = checksum(
     JSON.stringify([namespace ?? 'default', environment ?? 'default', namespace && environment ? null : apiKey]),
   )
-  const namedScope = environment && `${namespace ?? 'default'} ${environment}`
   const dependsOnKey = !!apiKey && !(namespace && environment)
-  const keeper = cache && new CacheKeeper({ ...deps, cache, owner, namedScope, dependsOnKey })
+  const keeper = cache && new CacheKeeper({ ...deps, cache, owner, dependsOnKey })
   await keeper?.load(use)
   return { assignments: assignments && new Assignments(assignments, scope, deps.onFailure), cache: keeper, remembering }
 }

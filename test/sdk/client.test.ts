@@ -103,6 +103,20 @@ test('a rejected key is written to the console, unless the program listens to er
   expect(errors).toEqual(['REFUSED'])
 })
 
+test('a cache from an earlier release gets its owner without waiting for a change', async () => {
+  const bed = await startTestbed()
+  const cache = diskCache(join(await mkdtemp(join(tmpdir(), 'flags-')), 'ruleset.json'))
+  async function runClient() {
+    const client = await connect({ urls: [bed.url], cache })
+    await expect.poll(() => client.status.state).toBe('ready')
+    await client.close()
+    return JSON.parse((await cache.load()) ?? '')
+  }
+  const { owner, ...earlier } = await runClient()
+  await cache.save(JSON.stringify(earlier))
+  expect(await runClient()).toMatchObject({ owner })
+})
+
 test('a key for one environment determines the environment, also after a start from disk', async () => {
   const adminKey = 'an admin key of 32 characters or more'
   const bed = await startTestbed({ adminKey })

@@ -225,6 +225,7 @@ export abstract class Connection implements Content {
     this.warn(warning ? new FlagsClientError('WARNING', `The node warns: ${warning}.`) : undefined)
     this.#node = node
     this.freshAtMs = Date.now()
+    this.cache?.confirmed()
     this.#failures = 0
     this.#error = undefined
     clearTimeout(this.#staleTimer)

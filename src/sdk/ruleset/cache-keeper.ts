@@ -13,8 +13,6 @@ export interface CacheDeps {
   readonly cache: RulesetCache
   /** Identifies the environment to which the content and the reports belong. */
   readonly owner: number
-  /** Set if the options name the environment. Unlike `owner`, it survives a key rotation. */
-  readonly namedScope: string | undefined
   /** True if the API key can select the environment or the namespace. */
   readonly dependsOnKey: boolean
   /** undefined if reports are disabled. */
@@ -31,7 +29,7 @@ export interface CacheDeps {
  */
 export class CacheKeeper {
   readonly #deps: CacheDeps
-  /** Loaded content keeps its original owner until a node sends a change. */
+  /** undefined for content from an earlier release, until a node confirms it. */
   #owner: number | undefined
   #hasSavedReports = false
   #isClosed = false
@@ -45,13 +43,11 @@ export class CacheKeeper {
 
   /** Passes the saved content to `use`, and the saved reports to the reporter. */
   async load(use: (content: SavedContent) => unknown): Promise<void> {
-    const { cache, owner, namedScope, dependsOnKey, reporter } = this.#deps
+    const { cache, owner, dependsOnKey, reporter } = this.#deps
     try {
       // Caches from earlier releases have no owner.
-      const { reports, owner: writer, namedScope: savedScope, ...content } = JSON.parse((await cache.load()) ?? '{}')
-      const isSameScope = !!namedScope && namedScope === savedScope
-      if ((writer ?? owner) !== owner && !isSameScope)
-        throw new Error('it was written for another environment, namespace or API key')
+      const { reports, owner: writer, ...content } = JSON.parse((await cache.load()) ?? '{}')
+      if ((writer ?? owner) !== owner) throw new Error('it was written for another environment, namespace or API key')
       // Nodes know the reports by name, and count each once.
       for (const [index, outbox] of reporter?.outboxes.entries() ?? [])
         outbox.reports.unshift(...(reports?.[index] ?? []))
@@ -70,6 +66,11 @@ export class CacheKeeper {
   changed(): void {
     this.#owner = this.#deps.owner
     this.#saveSoon()
+  }
+
+  /** Call it when a node has confirmed the content, so that a cache from an earlier release gets its owner. */
+  confirmed(): void {
+    if (this.#owner === undefined) this.changed()
   }
 
   #saveSoon(): void {
@@ -97,10 +98,10 @@ export class CacheKeeper {
   #save(): void {
     clearTimeout(this.#timer)
     this.#timer = undefined
-    const { cache, namedScope, reporter, content } = this.#deps
+    const { cache, reporter, content } = this.#deps
     const reports = reporter?.isWaiting ? reporter.outboxes.map((outbox) => outbox.fill(reportsMax)) : undefined
     this.#hasSavedReports = reports !== undefined
-    const text = JSON.stringify({ ...content(), owner: this.#owner, namedScope, reports })
+    const text = JSON.stringify({ ...content(), owner: this.#owner, reports })
     this.#saving = this.#saving.then(() => cache.save(text)).catch((error) => this.#fail(error))
   }
 

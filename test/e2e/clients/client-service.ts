@@ -32,6 +32,7 @@ export const contractLanguages = process.env.CLIENT_SERVICE
 export interface ServiceOptions {
   readonly urls: readonly string[]
   readonly apiKey?: string
+  readonly namespace?: string
   readonly environment?: string
   readonly cache?: string
   readonly discover?: boolean

@@ -434,12 +434,16 @@ describe('a client', () => {
     await other.expectNow(flag('pay'), { errorCode: 'PROVIDER_NOT_READY' })
   })
 
+  const served = { value: true }
+  const ignored = { errorCode: 'PROVIDER_NOT_READY' }
   test.for([
-    ['after a key rotation, if it names its environment', 'production', []],
-    ['from a release that did not record the key', undefined, ['owner', 'keyDigest']],
-  ] as const)('starts from a cache %s, with a warning', async ([, environment, unrecorded]) => {
+    ['uses a cache if it names its whole scope', { namespace: 'default', environment: 'production' }, served],
+    ['ignores a cache if the key can select the namespace', { environment: 'production' }, ignored],
+    ['ignores a cache if the key can select the environment', { namespace: 'default' }, ignored],
+    ['uses a cache from a release that did not record the key', {}, served, ['owner', 'keyDigest']],
+  ] as const)('with another key and no node %s', async ([, scope, expected, unrecorded = []]) => {
     const { mesh, client } = await startBalanced()
-    const options = { ...client, environment, cache: join(makeDirectory(), 'flags') }
+    const options = { ...client, ...scope, cache: join(makeDirectory(), 'flags') }
     const first = await ClientGroup.start(options)
     const read = ({ language }: ClientService) => readFileSync(`${options.cache}.${language}`, 'utf8')
     await first.expectSoon(read, expect.stringContaining('pay'))
@@ -451,8 +455,8 @@ describe('a client', () => {
       writeFileSync(`${options.cache}.${service.language}`, JSON.stringify(saved))
     }
     const second = await ClientGroup.start({ ...options, apiKey: 'rotated' })
-    await second.expectNow(flag('pay'), { value: true })
-    await second.expectSoon(({ log }) => log(), expect.stringContaining('may belong to another API key'))
+    await second.expectNow(flag('pay'), expected)
+    await second.expectSoon(({ log }) => log().includes('may belong to another API key'), unrecorded.length > 0)
   })
 
   test('in a function that is frozen between calls is current, reports, and survives the loss of nodes', async () => {

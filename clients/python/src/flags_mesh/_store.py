@@ -84,10 +84,12 @@ class Store:
             document = json.loads(path.read_bytes())
             if document["requested"] != settings.scope:
                 raise ValueError("it belongs to another namespace or environment")
-            # Caches from earlier releases have no digest, and a rotated key has another one.
+            # Caches from earlier releases have no digest.
             digest = document.get("keyDigest")
-            if digest not in (None, settings.key_digest) and not settings.environment:
-                raise ValueError("it was written with another API key. Set environment to keep it when keys change")
+            if digest not in (None, settings.key_digest):
+                raise ValueError(
+                    "it was written with another API key. Set namespace and environment to keep it when keys change"
+                )
             self.take(document)
             if settings.api_key and (digest or "") != settings.key_digest:
                 log.warning("using the cache %s, which may belong to another API key's environment or namespace", path)

@@ -23,6 +23,7 @@ options = json.loads(os.environ["CLIENT_OPTIONS"])
 flags = FlagsClient.connect(
     options["urls"],
     api_key=options.get("apiKey"),
+    namespace=options.get("namespace"),
     environment=options.get("environment"),
     cache=options.get("cache"),
     discover=options.get("discover", True),

@@ -33,10 +33,10 @@ final class DiskCache {
             JsonObject document = JsonParser.parseString(Files.readString(path)).getAsJsonObject();
             if (!scope.equals(Json.text(document, "requested", null)))
                 throw new IOException("it belongs to another namespace or environment");
-            // Caches from earlier releases have no digest, and a rotated key has another one.
-            if (!keyDigest.equals(Json.text(document, "keyDigest", keyDigest)) && !scope.contains("environment="))
+            // Caches from earlier releases have no digest.
+            if (!keyDigest.equals(Json.text(document, "keyDigest", keyDigest)))
                 throw new IOException(
-                        "it was written with another API key. Set environment to keep it when keys change");
+                        "it was written with another API key. Set namespace and environment to keep it when keys change");
             store.take(document);
             if (hasKey && !keyDigest.equals(Json.text(document, "keyDigest", "")))
                 Log.warn("using a cache that may belong to another API key's environment or namespace", path);

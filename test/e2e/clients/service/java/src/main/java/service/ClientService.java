@@ -38,6 +38,7 @@ public class ClientService {
     record Options(
             String[] urls,
             String apiKey,
+            String namespace,
             String environment,
             String cache,
             Boolean discover,
@@ -80,6 +81,7 @@ public class ClientService {
         return FlagsClient.builder()
                 .urls(options.urls)
                 .apiKey(options.apiKey)
+                .namespace(options.namespace)
                 .environment(options.environment)
                 .cache(options.cache == null ? null : Path.of(options.cache))
                 .discover(!Boolean.FALSE.equals(options.discover))
