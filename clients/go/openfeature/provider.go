@@ -122,15 +122,10 @@ func (p *Provider) FloatEvaluation(ctx context.Context, key string, fallback flo
 
 func (p *Provider) IntEvaluation(ctx context.Context, key string, fallback int64, c of.FlattenedContext) of.IntResolutionDetail {
 	evaluation := p.client.Evaluate(ctx, key, c)
-	evaluation.Value = wholeAsInt(evaluation.Value)
-	return resolve(p, key, evaluation, fallback)
-}
-
-func wholeAsInt(value any) any {
-	if number, ok := value.(float64); ok && number == math.Trunc(number) && math.Abs(number) < 1<<63 {
-		return int64(number)
+	if number, ok := evaluation.Value.(float64); ok && number == math.Trunc(number) && math.Abs(number) < 1<<63 {
+		evaluation.Value = int64(number)
 	}
-	return value
+	return resolve(p, key, evaluation, fallback)
 }
 
 func (p *Provider) ObjectEvaluation(ctx context.Context, key string, fallback any, c of.FlattenedContext) of.InterfaceResolutionDetail {
@@ -173,9 +168,6 @@ func resolve[T any](p *Provider, key string, e flagsmesh.Evaluation, fallback T)
 		result.Value = value
 	}
 	result.Reason, result.Variant, result.FlagMetadata = of.Reason(e.Reason), e.Variation, p.client.Metadata(key)
-	for name, item := range result.FlagMetadata {
-		result.FlagMetadata[name] = wholeAsInt(item)
-	}
 	if e.RuleID != "" {
 		result.FlagMetadata["ruleId"] = e.RuleID
 	}

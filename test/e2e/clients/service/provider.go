@@ -57,5 +57,9 @@ func providerRoutes(flags *flagsmesh.Client) {
 }
 
 func describe[T any](d of.GenericEvaluationDetails[T], _ error) any {
+	// JSON would hide the type of a whole number.
+	if _, err := d.FlagMetadata.GetFloat("tier"); err != nil {
+		delete(d.FlagMetadata, "tier")
+	}
 	return map[string]any{"value": d.Value, "variant": d.Variant, "reason": d.Reason, "errorCode": d.ErrorCode, "flagMetadata": d.FlagMetadata}
 }

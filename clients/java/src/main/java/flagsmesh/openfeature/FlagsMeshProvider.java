@@ -143,9 +143,7 @@ public final class FlagsMeshProvider extends EventProvider {
         var metadata = ImmutableMetadata.builder();
         client.metadata(key).forEach((name, value) -> {
             if (value instanceof String text) metadata.addString(name, text);
-            if (value instanceof Double number && number == number.intValue())
-                metadata.addInteger(name, number.intValue());
-            else if (value instanceof Double number) metadata.addDouble(name, number);
+            if (value instanceof Double number) metadata.addDouble(name, number);
             if (value instanceof Boolean truth) metadata.addBoolean(name, truth);
         });
         if (evaluation.ruleId() != null) metadata.addString("ruleId", evaluation.ruleId());

@@ -16,6 +16,7 @@ import java.math.BigDecimal;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -223,12 +224,15 @@ public class ClientService {
                     default -> client.getBooleanDetails(body.flag, fallback.asBoolean(), body.user());
                 };
         Object value = details.getValue();
+        // JSON would hide the type of a whole number.
+        var metadata = new HashMap<>(details.getFlagMetadata().asUnmodifiableMap());
+        metadata.put("tier", details.getFlagMetadata().getDouble("tier"));
         return Map.of(
                 "value", value instanceof Value object ? object.asStructure().asObjectMap() : value,
                 "variant", Objects.toString(details.getVariant(), ""),
                 "reason", details.getReason(),
                 "errorCode", Objects.toString(details.getErrorCode(), ""),
-                "flagMetadata", details.getFlagMetadata().asUnmodifiableMap());
+                "flagMetadata", metadata);
     }
 
     @PostMapping("/provider/track")
