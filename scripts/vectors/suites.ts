@@ -2,9 +2,11 @@ import { seededRandom } from '../../src/base/random.ts'
 import { provideAllLibraries } from '../../src/evaluation/compile/all-libraries.ts'
 import type { Condition, FlagDefinition, SegmentDefinition } from '../../src/evaluation/model/model.ts'
 import { rolloutAlgorithms } from '../../src/evaluation/model/names.ts'
+import { portableFlag } from '../../src/formats/portable/portable-definitions.ts'
 import { LocalRuleset } from '../../src/sdk/ruleset/local-ruleset.ts'
 import { attributeValues, type OwnOperator, operands, times } from './edge-cases.ts'
 import { type Context, flagWith, Generator } from './generator.ts'
+import { exactConditions, importedConditions, ordinaryContexts } from './imported-rules.ts'
 
 interface Ruleset {
   readonly flags: readonly FlagDefinition[]
@@ -52,6 +54,19 @@ export function* suites(seed: number, evaluationsMin: number): Iterable<Suite> {
     evaluations += suite.flags.length * suite.cases.length
     yield suite
   }
+  yield importedSuite('imported rules', importedConditions, ordinaryContexts)
+  yield importedSuite(
+    'imported rules for any value',
+    exactConditions,
+    edgeCases.map(({ context }) => context),
+  )
+}
+
+/** Pairs the rewritten rules that clients receive with the results of the original ones. */
+function importedSuite(name: string, conditions: readonly Condition[], contexts: readonly Context[]): Suite {
+  const flags = conditions.map((condition, index) => flagIf(`imported-${index}`, condition))
+  const inputs = contexts.map((context) => ({ context, nowMs: 0 }))
+  return { ...suiteOf(name, { flags }, inputs), flags: flags.map(portableFlag) }
 }
 
 /** Operators whose values have a syntax get one condition for each value. */

@@ -32,6 +32,8 @@ function importedConditions(value: Json): Condition[] {
     { or: [{ '!': [a] }, { '==': [a, value] }] },
     { and: [{ '!!': a }, a, { '!=': [a, value] }] },
     { '!': a },
+    ...['a', [], ['a', 'b.a'], ['b.trim'], [value]].flatMap((missing): Json[] => [{ missing }, { '!': { missing } }]),
+    ...[0, 1, 2, 3].map((count) => ({ missing_some: [count, ['a', 'b.a']] })),
   ]
   return [
     ...operators.map((op) => ({ attribute: 'a', op, values: [value] })),

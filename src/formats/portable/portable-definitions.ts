@@ -40,7 +40,13 @@ function portableCondition(condition: Condition): Condition {
       : 'jsonLogic' in condition
         ? rewriteJsonLogic(condition.jsonLogic)
         : unknown
-  return or(and(known, holds), and(not(known), condition))
+  return or(and(known, holds), and(not(known), withTextForm(condition)))
+}
+
+/** Unleash compares any value as a string, which our operators cannot. Clients that do not know `asText` ask a node. */
+function withTextForm(condition: Condition): Condition & { readonly asText?: Condition } {
+  if (!('op' in condition) || !/^unleash:(STR_|REGEX)/.test(condition.op)) return condition
+  return { ...condition, asText: rewriteOperator({ ...condition, attribute: 'text' }).holds }
 }
 
 /** Turns an expression that selects a variation into rules, the last of which matches every context. */

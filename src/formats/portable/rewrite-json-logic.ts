@@ -14,7 +14,7 @@ export function operationOf(expression: Json | undefined): [string, Json[]] {
   const [operator, operands] = only
   return [
     operator,
-    Array.isArray(operands) ? operands : ['var', '!', '!!'].includes(operator) ? [operands as Json] : [],
+    Array.isArray(operands) ? operands : ['var', 'missing', '!', '!!'].includes(operator) ? [operands as Json] : [],
   ]
 }
 
@@ -23,16 +23,18 @@ export function rewriteJsonLogic(expression: Json): Rewrite {
   const [operator, operands] = operationOf(expression)
   const [first = null, second = null, third = null] = operands
   if (typeof expression === 'boolean') return exactly(expression ? always : never)
-  if ((operator === 'and' || operator === 'or') && operands.length > 0) {
-    const parts = operands.map(rewriteJsonLogic)
-    const join = operator === 'and' ? and : or
-    return { known: and(...parts.map(({ known }) => known)), holds: join(...parts.map(({ holds }) => holds)) }
-  }
+  if ((operator === 'and' || operator === 'or') && operands.length > 0)
+    return combine(operator === 'and' ? and : or, operands.map(rewriteJsonLogic))
   if (operator === '!' && operands.length === 1) return negated(rewriteJsonLogic(first))
   if (operator === '!!' && operands.length === 1) return rewriteJsonLogic(first)
   if ((operator === '!=' || operator === '!==') && operands.length === 2)
     return negated(rewriteJsonLogic({ [operator.replace('!', '=')]: operands }))
   if (operator === 'var') return onVariable(expression, expression, isTruthy)
+  if (operator === 'missing') return combine(or, operands.map(isAbsent))
+  if (operator === 'missing_some' && Array.isArray(second) && second.length > 0) {
+    if (first === 1) return combine(and, second.map(isAbsent))
+    if (first === second.length) return combine(or, second.map(isAbsent))
+  }
   if (operands.length === 2) {
     const isSwapped = operationOf(second)[0] === 'var'
     const [variable, value] = isSwapped ? [second, first] : [first, second]
@@ -49,6 +51,18 @@ export function rewriteJsonLogic(expression: Json): Rewrite {
   return isRange
     ? rewriteJsonLogic({ and: [{ [operator]: [first, second] }, { [operator]: [second, third] }] })
     : unknown
+}
+
+function combine(join: typeof and, parts: readonly Rewrite[]): Rewrite {
+  return { known: and(...parts.map(({ known }) => known)), holds: join(...parts.map(({ holds }) => holds)) }
+}
+
+function isAbsent(path: Json): Rewrite {
+  if (typeof path !== 'string') return unknown
+  // Unlike `var`, `missing` also finds the methods of a string, number or list.
+  const [, ...nested] = path.split('.')
+  if (nested.some((step) => ['', 0, []].some((value) => step in Object(value)))) return unknown
+  return onVariable({ missing: [path] }, { var: path }, () => exactly(never))
 }
 
 function isConstant(operand: Json): boolean {
@@ -138,12 +152,12 @@ function looseComparison(actual: Attribute, [numberOp, textOp, , signs]: Order, 
   const asNumber = Number.isNaN(number)
     ? never
     : actual.test(numberOp, numberOp === 'between' ? [number, number] : [number])
-  const asBoolean = actual.isOneOf([false, true].filter((one) => signs.includes(Math.sign(Number(one) - number))))
+  const matching = (...values: Json[]) =>
+    actual.isOneOf(values.filter((one) => signs.includes(Math.sign(Number(one) - number))))
   if (typeof value === 'string')
-    return exactly(or(actual.text(textOp, [value]), and(actual.is('number'), asNumber), asBoolean))
-  // Unlike us, JavaScript reads "", "0x10" and "Infinity" as numbers.
-  const known = or(not(actual.is('string')), actual.isNumeric, actual.test('matches', ['^[A-HJ-Za-z]']))
-  return { known, holds: or(and(actual.is('number', 'string'), asNumber), asBoolean) }
+    return exactly(or(actual.text(textOp, [value]), and(actual.is('number'), asNumber), matching(false, true)))
+  const holds = or(and(actual.is('number', 'string'), asNumber), matching(false, true, ''))
+  return { known: not(actual.isUnusualNumber), holds }
 }
 
 function version(actual: Attribute, operator: Json, value: Json): Rewrite {
@@ -152,9 +166,10 @@ function version(actual: Attribute, operator: Json, value: Json): Rewrite {
   const { major, minor } = wanted
   const between = (low: string, high: string) =>
     and(actual.test('semverGte', [`${low}.0-0`]), actual.test('semverLt', [`${high}.0-0`]))
-  const known = actual.isVersion
+  // flagd reads the number 2 as 2.0.0.
+  const known = or(actual.isVersion, and(actual.isNeverVersion, not(actual.is('number'))))
   if (operator === '^') return { known, holds: between(`${major}.0`, `${major + 1}.0`) }
   if (operator === '~') return { known, holds: between(`${major}.${minor}`, `${major}.${minor + 1}`) }
   const op = operator === '!=' ? 'semverNeq' : orders.get(operator === '=' ? '==' : operator)?.[2]
-  return op ? { known, holds: actual.text(op, [wanted.version]) } : unknown
+  return op ? { known, holds: and(actual.isVersion, actual.test(op, [wanted.version])) } : unknown
 }

@@ -43,11 +43,11 @@ const rewriters: Partial<Record<Operator, Rewriter>> = {
   'unleash:REGEX': unleashText('matches', ([source]) =>
     typeof source === 'string' && compilePattern(source, false) ? [source] : [],
   ),
-  'unleash:NUM_EQ': unleashNumber('gte', 'lte'),
-  'unleash:NUM_GT': unleashNumber('gt'),
-  'unleash:NUM_GTE': unleashNumber('gte'),
-  'unleash:NUM_LT': unleashNumber('lt'),
-  'unleash:NUM_LTE': unleashNumber('lte'),
+  'unleash:NUM_EQ': unleashNumber(['gte', 'lte'], (wanted) => wanted === 0),
+  'unleash:NUM_GT': unleashNumber(['gt'], (wanted) => wanted < 0),
+  'unleash:NUM_GTE': unleashNumber(['gte'], (wanted) => wanted <= 0),
+  'unleash:NUM_LT': unleashNumber(['lt'], (wanted) => wanted > 0),
+  'unleash:NUM_LTE': unleashNumber(['lte'], (wanted) => wanted >= 0),
   'unleash:SEMVER_EQ': unleashVersion('semverEq'),
   'unleash:SEMVER_GT': unleashVersion('semverGt'),
   'unleash:SEMVER_GTE': unleashVersion('semverGte'),
@@ -118,18 +118,24 @@ function unleashText(op: Operator, read = wantedTexts): Rewriter {
   })
 }
 
-function unleashNumber(...ops: Operator[]): Rewriter {
-  return (actual, [value]) => ({
-    known: Number.isFinite(Number(value)) ? or(actual.isNumeric, actual.isMissing) : never,
-    holds: and(...ops.map((op) => actual.test(op, [Number(value)]))),
-  })
+/** Unleash reads "" as 0. */
+function unleashNumber(ops: readonly Operator[], matchesZero: (wanted: number) => boolean): Rewriter {
+  return (actual, [value]) => {
+    const wanted = Number(value)
+    if (!Number.isFinite(wanted)) return unknown
+    const asEmpty = matchesZero(wanted) ? actual.test('eq', ['']) : never
+    return {
+      known: not(or(actual.is('array', 'object'), actual.isUnusualNumber)),
+      holds: or(and(...ops.map((op) => actual.test(op, [wanted]))), asEmpty),
+    }
+  }
 }
 
 function unleashVersion(op: Operator): Rewriter {
   return (actual, [value]) => {
     const wanted = typeof value === 'string' && library('semver').parse(value)
     const holds = wanted ? and(actual.test('matches', ['^\\d+\\.\\d+\\.']), actual.test(op, [wanted.version])) : never
-    return { known: or(actual.isVersion, actual.isMissing), holds }
+    return { known: or(actual.isVersion, actual.isNeverVersion), holds }
   }
 }
 
@@ -153,7 +159,7 @@ function launchDarklyVersion(op: Operator): Rewriter {
   return (actual, values) => {
     const wanted = values.flatMap((value) => toVersion(value)?.version ?? [])
     return {
-      known: or(actual.isVersion, actual.isMissing),
+      known: or(actual.isVersion, actual.isNeverVersion),
       holds: and(not(actual.test('startsWith', ['v'])), actual.test(op, wanted)),
     }
   }

@@ -34,6 +34,10 @@ export function negated({ known, holds }: Rewrite): Rewrite {
   return { known, holds: not(holds) }
 }
 
+const spaces = '[\\t-\\r\\p{Z}\\x{feff}]*'
+/** Matches every string that JavaScript reads as a number, including "", "0x10" and "Infinity", which we do not. */
+const numberLike = `^${spaces}([+-]?(Infinity|\\d*\\.?\\d*([eE][+-]?\\d+)?)|0[bBoOxX]\\w+)${spaces}$`
+
 export type Attribute = ReturnType<typeof attributeNamed>
 
 /** Returns builders for conditions on one attribute. */
@@ -48,7 +52,15 @@ export function attributeNamed(attribute: string) {
     is,
     text,
     isMissing,
-    isNumeric: and(is('number', 'string'), test('gte', [-Number.MAX_VALUE])),
+    /** A string other than "" that JavaScript may read as a number, although we do not. */
+    isUnusualNumber: and(
+      is('string'),
+      not(test('gte', [-Number.MAX_VALUE])),
+      not(test('eq', [''])),
+      test('matches', [numberLike]),
+    ),
+    /** A missing attribute, number, boolean or string without digits. */
+    isNeverVersion: not(or(is('array', 'object'), test('matches', ['\\d']))),
     /** A version that every vendor either reads as we do, or rejects for its `v` or its missing parts. */
     isVersion: and(text('matches', ['^v?\\d+(\\.\\d+)?$|^v?\\d+\\.\\d+\\.\\d']), test('semverGte', ['0.0.0-0'])),
     /** `===` with one of the values. Our own `in` also converts strings and searches lists. */

@@ -393,6 +393,8 @@ describe('a client', () => {
       { jsonLogic: { and: [{ '==': [{ var: 'plan' }, 'pro'] }, { '>': [{ var: 'account.seats' }, 5] }] } },
       { jsonLogic: { '==': [{ var: 'banned' }, null] } },
       ...['tier', 'account.tier'].map((path) => ({ jsonLogic: { '==': [{ var: [path, 'basic'] }, 'basic'] } })),
+      { jsonLogic: { and: [{ missing: ['trial'] }, { '!=': [{ var: 'name' }, 5] }] } },
+      { attribute: 'account.seats', op: 'unleash:STR_ENDS_WITH', values: ['6'] },
       { attribute: 'plan', op: 'goff:eq', values: ['PRO'] },
       ...['flagd:in', 'unleash:IN', 'launchdarkly:in'].map((op) => ({ attribute: 'plan', op, values: ['pro'] })),
       { attribute: 'name', op: 'matches', values: ['^\\p{Cyrillic}+$'] },

@@ -21,6 +21,8 @@ type conditionCompiler struct {
 func (cc *conditionCompiler) compile(c *condition) test {
 	var compiled test
 	switch {
+	case c.AsText != nil:
+		compiled = asText(compileAttribute(c.Attribute), cc.compile(c.AsText))
 	case c.Op != "":
 		compiled = compileComparison(c, cc.builder.clock)
 	case c.All != nil:
@@ -77,6 +79,10 @@ func (cc *conditionCompiler) sequence(conditions []condition, usual verdict) tes
 		}
 		return usual
 	}
+}
+
+func asText(read reader, holds test) test {
+	return func(c Context, m *memo) verdict { return holds(Context{"text": read(c).anyText()}, m) }
 }
 
 // nullAt matches an attribute that is present and null.

@@ -98,6 +98,7 @@ type condition struct {
 	}
 	During *window
 	NullAt []string
+	AsText *condition
 }
 
 type window struct {

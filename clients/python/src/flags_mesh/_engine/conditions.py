@@ -7,7 +7,7 @@ from .._evaluation import Context
 from .buckets import compile_buckets
 from .operators import OPERATORS, Clock, Operands, items_of, text_shortcut
 from .outcomes import InvalidFlagError, Memo, NeedsNodeError, Test, raising
-from .values import compile_attribute, subject_text, to_json
+from .values import any_text, compile_attribute, subject_text, to_json
 
 if TYPE_CHECKING:
     from .flags import Flag
@@ -46,6 +46,8 @@ class ConditionCompiler:
             case {"attribute": name, "op": op} if op in OPERATORS:
                 ignores_case = condition.get("caseInsensitive", False)
                 return _comparison(name, op, Operands(condition.get("values", []), ignores_case, self.resolver.clock))
+            case {"attribute": name, "asText": inner}:
+                return _as_text(name, self.condition(inner))
             case {"all": conditions}:
                 return _all([self.condition(inner) for inner in conditions])
             case {"any": conditions}:
@@ -123,6 +125,11 @@ def _comparison(name: str, op: str, operands: Operands) -> Test:
         return holds_for_text(value) if type(value) is str else compare(read(context))
 
     return holds
+
+
+def _as_text(name: str, test: Test) -> Test:
+    read = compile_attribute(name)
+    return lambda context, memo: test({"text": any_text(read(context))}, memo)
 
 
 # Loops take a third of the time of `all` and `any` with a generator.

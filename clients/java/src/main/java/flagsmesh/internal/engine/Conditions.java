@@ -57,6 +57,7 @@ final class Conditions {
 
     Test compile(JsonObject condition) {
         try {
+            if (condition.has("asText")) return asText(condition);
             if (condition.has("attribute")) return comparison(condition);
             if (condition.has("all")) return untilFirst(false, Json.objects(condition, "all"));
             if (condition.has("any")) return untilFirst(true, Json.objects(condition, "any"));
@@ -81,6 +82,12 @@ final class Conditions {
         var operators = new Operators(values, Json.isTrue(condition, "caseInsensitive"), ruleset.clock);
         var compare = operators.compile(condition.get("op").getAsString());
         return (context, memo) -> compare.test(read.apply(context));
+    }
+
+    private Test asText(JsonObject condition) {
+        var read = Values.attribute(condition.get("attribute").getAsString());
+        Test test = compile(Json.object(condition, "asText"));
+        return (context, memo) -> test.holds(Map.of("text", Values.anyText(read.apply(context))), memo);
     }
 
     private Test untilFirst(boolean decisive, List<JsonObject> conditions) {
