@@ -178,7 +178,7 @@ class Times {
 const counted = new Intl.NumberFormat('en')
 
 function describe(reach: Receipt, { enabled, isPartial }: Change, times: Times): string {
-  const { nodes, clients, waitingFor, switch: result } = reach
+  const { nodes, clients, lost, waitingFor, switch: result } = reach
   const share = (count: number, total: number) => `${counted.format(count)} of ${counted.format(total)}`
   const state = enabled === undefined ? 'changed' : enabled ? 'on' : 'off'
   const place = isPartial ? ' in default' : ''
@@ -189,12 +189,16 @@ function describe(reach: Receipt, { enabled, isPartial }: Change, times: Times):
   const confirmed = !isKnown ? clients.confirmed : enabled ? clientsOn : clients.confirmed - clientsOn
   // Nodes of earlier releases do not know which clients belong to the other environments.
   const clientsState = isPartial && !isKnown ? 'received' : state
+  const clientsShare = lost
+    ? share(confirmed, clients.total + lost.count)
+    : `${share(confirmed, clients.total)} connected`
   const lines = [
     [`${nodesState} ${share(reached, nodes.total)} nodes`, times.of('nodes', reached, nodes.servedForMs)],
-    [`${clientsState} in ${share(confirmed, clients.total)} connected clients`, times.of('clients', confirmed)],
+    [`${clientsState} in ${clientsShare} clients`, times.of('clients', confirmed)],
   ] as const
   const width = Math.max(...lines.map(([text]) => text.length))
   const rows = lines.map(([text, tookMs]) => `${text.padEnd(width)}  ${`${tookMs} ms`.padStart(8)}\n`)
+  if (lost) rows.push(lostText(lost))
   const { formerClients = [] } = waitingFor
   const missing = [
     ...waitingFor.nodes.map(({ name, reason }) => `node ${printable(name)} with its clients (${reason})`),
@@ -208,6 +212,12 @@ function describe(reach: Receipt, { enabled, isPartial }: Change, times: Times):
   const hidden = clients.total - clients.confirmed - named
   if (hidden > 0) missing.push(`${counted.format(hidden)} more clients`)
   return `${rows.join('')}${missing.length > 0 ? `waiting for: ${missing.join(', ')}\n` : ''}`
+}
+
+function lostText({ count, clients }: NonNullable<Receipt['lost']>): string {
+  const names = clients.map(clientText)
+  if (count > names.length) names.push(`${counted.format(count - names.length)} more`)
+  return `lost contact with ${counted.format(count)} client${count === 1 ? '' : 's'}, which may have exited or may still serve the old value: ${names.join(', ')}\n`
 }
 
 function clientText(client: Receipt['waitingFor']['clients'][number]): string {

@@ -1,5 +1,6 @@
 import type { Scope } from '../base/scope.ts'
 import type { ClientScope } from '../counters/client-census.ts'
+import type { Inquiry } from './inquiry.ts'
 
 export type ClientKind =
   | 'FlagsClient'
@@ -24,6 +25,15 @@ export interface Client {
   seenMs: number
   /** The client has the flags of this monotonic time, or later ones. */
   currentMs: number
+}
+
+/** A client that receipts no longer wait for. It has either exited without a goodbye, or is cut off with old flags. */
+export interface LostClient {
+  readonly client: Client
+  /** The monotonic time at which it stopped counting. */
+  readonly lostMs: number
+  /** Asks whether it has returned to another node. */
+  readonly inquiry: Inquiry
 }
 
 /** What our own clients send with each stream and poll. */

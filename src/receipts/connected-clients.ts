@@ -2,10 +2,10 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { BoundedCache } from '../base/cache/bounded-cache.ts'
 import { memoize } from '../base/cache/memoize.ts'
 import { hash } from '../base/hashing/node-crypto.ts'
-import { pollingClientsMax, streamsMax } from '../base/limits.ts'
+import { lostClientsCheckedMax, lostStreamsMax, pollingClientsMax, streamsMax } from '../base/limits.ts'
 import { nodeTime } from '../base/node-time.ts'
 import type { ClientGroup, ClientScope, FormerClients } from '../counters/client-census.ts'
-import type { ClientIdentity, Poll } from './client.ts'
+import type { ClientIdentity, LostClient, Poll } from './client.ts'
 import { type Client, type ClientDescription, pollerOf } from './client.ts'
 import type { ClientPeers } from './client-peers.ts'
 import { IdentifiedClients } from './identified-clients.ts'
@@ -30,6 +30,8 @@ const reconnectLateMs = 35_000
  * for up to 2 minutes. A killed process looks the same, so a longer time would hold up receipts after every crash.
  */
 const vanishedMs = 130_000
+/** Milliseconds for which receipts report a lost client. Without a limit, one crash would show up in them forever. */
+const lostReportedMs = 86_400_000
 /** Milliseconds without an answer to a question, after which a client is probably cut off. */
 const overdueMs = 1_000
 
@@ -58,6 +60,8 @@ export class ConnectedClients {
   readonly #ended = new BoundedCache<string, ProgramStreams>(streamsMax)
   /** Recently closed streams by program, each with the wall clock from which its client may have reconnected. */
   readonly #closed = new Map<string, Map<StreamClient, number>>()
+  /** The streams that have left `#closed` without a successor, oldest first. */
+  readonly #lostStreams: (LostClient & { readonly program: string })[] = []
   /** By program. */
   readonly #cutOffUntilMs = new BoundedCache<string, number>(streamsMax)
   readonly #polling = new PollingClients()
@@ -89,7 +93,8 @@ export class ConnectedClients {
     this.#polling.delete(digestOf(poller))
     const id = identity && digestIdentity(identity, poller)
     if (id) this.#identified.opened(id, stream)
-    else this.#noteReturn(program)
+    else if (this.#closed.has(program)) this.#noteReturn(program)
+    else this.#forgetLost(program)
     return () => {
       if (!this.#streams.delete(stream.id)) return
       const keptMs = this.#returnsLate(stream, program) ? reconnectLateMs : reconnectMs
@@ -180,9 +185,7 @@ export class ConnectedClients {
 
   /** Returns the clients that count at this node, after asking the peers about those that can be elsewhere. */
   async list(scope: ClientScope, sinceMs: number): Promise<readonly (Client | PollingClient)[]> {
-    const isSelected = ({ description }: Client) =>
-      description.namespace === scope.namespace &&
-      description.environment === (scope.environment ?? description.environment)
+    const isSelected = (client: Client) => isInScope(client, scope)
     const open = [...this.#streams.values()].filter((stream) => !stream.isIdentified && isSelected(stream))
     const [identified, closed, polling] = await Promise.all([
       this.#findOwnIdentified(isSelected),
@@ -191,6 +194,26 @@ export class ConnectedClients {
       this.#fetchReports((stream) => !stream.canAnswer && stream.currentMs < sinceMs && isSelected(stream)),
     ])
     return [...identified, ...open, ...closed, ...polling]
+  }
+
+  /** Returns the lost clients that may lack the flags of `sinceMs`, unless they have returned to any node. */
+  async listLost(scope: ClientScope, sinceMs: number): Promise<readonly Client[]> {
+    const oldestMs = performance.now() - lostReportedMs
+    const pollers = this.#polling.lost().filter(({ inquiry }) => sumOf(this.respond(inquiry)) === 0)
+    // Closed browser tabs must not crowd out the names of servers.
+    const rank = ({ client }: LostClient) => (client.description.instance ? 0 : 1)
+    const lost = [...this.#identified.lost(), ...pollers, ...this.#lostStreams]
+      .filter(({ client, lostMs }) => lostMs > oldestMs && client.currentMs < sinceMs && isInScope(client, scope))
+      .sort((a, b) => rank(a) - rank(b) || b.lostMs - a.lostMs)
+    const found = await this.#peers.inquire(lost.slice(0, lostClientsCheckedMax).map(({ inquiry }) => inquiry))
+    // Each new stream of a program accounts for only one of its lost ones.
+    const returned = new Map<string, number>()
+    return lost.flatMap(({ client, inquiry: [kind, program] }, index) => {
+      const used = kind === 'streams' ? (returned.get(program) ?? 0) : 0
+      if (sumOf(found[index]) <= used) return [client]
+      if (kind === 'streams') returned.set(program, used + 1)
+      return []
+    })
   }
 
   /** Returns the clients of a stopped process without those that count at a live node. */
@@ -218,9 +241,8 @@ export class ConnectedClients {
         .slice(-question[2])
         .map((atMs) => Math.ceil(performance.now() - atMs))
     const [, , id, seenWallMs, unchangedWallMs] = question
-    return this.#polling.hasPolledAfter(id, seenWallMs) || streams?.explainsPolls(seenWallMs, unchangedWallMs)
-      ? [1]
-      : []
+    const poller = kind === 'lost' ? this.#polling.get(id) : this.#polling.find(id)
+    return (poller && poller.seenWallMs > seenWallMs) || streams?.explainsPolls(seenWallMs, unchangedWallMs) ? [1] : []
   }
 
   /** Returns each client as a group for the census, with the inquiry that finds it after this node has stopped. */
@@ -277,7 +299,15 @@ export class ConnectedClients {
     const unansweredMs = performance.now() - (stream.owesSinceMs ?? performance.now())
     const sinceWallMs = Math.floor(nodeTime.wallMs() - unansweredMs)
     this.#closed.getOrInsertComputed(program, () => new Map()).set(stream, sinceWallMs)
-    setTimeout(() => this.#forgetClosed(program, stream), keptMs).unref()
+    setTimeout(() => this.#noteLost(stream, program), keptMs).unref()
+  }
+
+  #noteLost(client: StreamClient, program: string): void {
+    const sinceWallMs = this.#closed.get(program)?.get(client)
+    if (sinceWallMs === undefined) return
+    this.#forgetClosed(program, client)
+    this.#lostStreams.push({ client, program, lostMs: performance.now(), inquiry: ['streams', program, sinceWallMs] })
+    if (this.#lostStreams.length > lostStreamsMax) this.#lostStreams.shift()
   }
 
   /** True for a client that was cut off. Its first streams afterwards can end too, while it looks for a better node. */
@@ -295,6 +325,11 @@ export class ConnectedClients {
     if (earlier) this.#forgetClosed(program, earlier)
   }
 
+  #forgetLost(program: string): void {
+    const index = this.#lostStreams.findLastIndex((lost) => lost.program === program)
+    if (index >= 0) this.#lostStreams.splice(index, 1)
+  }
+
   #forgetClosed(program: string, stream: StreamClient): void {
     const closed = this.#closed.get(program)
     closed?.delete(stream)
@@ -309,6 +344,13 @@ export class ConnectedClients {
     this.#allAnswered.resolve()
     this.#allAnswered = Promise.withResolvers()
   }
+}
+
+function isInScope(
+  { description }: Client,
+  { namespace, environment = description.environment }: ClientScope,
+): boolean {
+  return description.namespace === namespace && description.environment === environment
 }
 
 /** Without a proxy, a client that does not reconnect has exited, and must not fail `--wait` after each deployment. */

@@ -1,7 +1,7 @@
 import { BoundedCache } from '../base/cache/bounded-cache.ts'
 import { streamsMax } from '../base/limits.ts'
 import { nodeTime } from '../base/node-time.ts'
-import type { Poll } from './client.ts'
+import type { LostClient, Poll } from './client.ts'
 import type { Inquiry } from './inquiry.ts'
 import { type PollingClient, PollingClients } from './polling-clients.ts'
 import type { StreamClient } from './stream-client.ts'
@@ -22,7 +22,7 @@ interface LatestContact {
  */
 export class IdentifiedClients {
   readonly #open = new Map<string, Set<StreamClient>>()
-  /** Kept past `untilMs`, because another node may still remember a poll that the stream replaced. */
+  /** Kept past `untilMs` for `lost`, and because another node may still remember a poll that the stream replaced. */
   readonly #closed = new BoundedCache<string, { readonly stream: StreamClient; readonly untilMs: number }>(streamsMax)
   readonly #polling = new PollingClients()
   /** The clients that have said goodbye. */
@@ -58,8 +58,7 @@ export class IdentifiedClients {
       const contacts = this.#liveContacts(id)
       const [client] = contacts.sort((a, b) => contactMs(b) - contactMs(a))
       if (!client || this.#departed.has(id)) continue
-      // Rounding must not let two nodes each conclude that the other's contact is later.
-      const wallMs = Math.ceil(contactWallMs(client)) + 1
+      const wallMs = inquiryWallMs(client)
       const isPoll = 'everyMs' in client
       yield {
         client,
@@ -69,13 +68,30 @@ export class IdentifiedClients {
     }
   }
 
+  *lost(): Generator<LostClient> {
+    for (const id of new Set([...this.#closed.keys(), ...this.#polling.ids()])) {
+      const lostMs = Math.max(this.#closed.get(id)?.untilMs ?? 0, this.#polling.get(id)?.untilMs ?? 0)
+      const [client] = this.#pastContacts(id).sort((a, b) => contactMs(b) - contactMs(a))
+      if (client && lostMs <= performance.now() && !this.#open.has(id) && !this.#departed.has(id))
+        yield { client, lostMs, inquiry: ['lost', id, id, inquiryWallMs(client), 0] }
+    }
+  }
+
   /** True if the asking node can drop the client, because it has since contacted this node or said goodbye. */
   supersedes(question: Inquiry): boolean {
     const [kind, id] = question
     if (kind === 'reports') return false
-    const sinceWallMs = kind === 'poll' ? question[3] : question[2]
-    const contacts = [...this.#liveContacts(id), kind === 'poll' && this.#closed.get(id)?.stream]
+    if (kind === 'lost' && this.#open.has(id)) return true
+    const sinceWallMs = kind === 'streams' ? question[2] : question[3]
+    const contacts =
+      kind === 'lost'
+        ? this.#pastContacts(id)
+        : [...this.#liveContacts(id), kind === 'poll' && this.#closed.get(id)?.stream]
     return this.#departed.has(id) || contacts.some((contact) => contact && contactWallMs(contact) > sinceWallMs)
+  }
+
+  #pastContacts(id: string): Contact[] {
+    return [this.#closed.get(id)?.stream, this.#polling.get(id)].filter((one) => one !== undefined)
   }
 
   #liveContacts(id: string): Contact[] {
@@ -92,4 +108,9 @@ function contactMs(contact: Contact): number {
 
 function contactWallMs(contact: Contact): number {
   return nodeTime.wallMs() - (performance.now() - contactMs(contact))
+}
+
+/** Rounding must not let two nodes each conclude that the other's contact is later. */
+function inquiryWallMs(contact: Contact): number {
+  return Math.ceil(contactWallMs(contact)) + 1
 }

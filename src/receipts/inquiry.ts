@@ -12,6 +12,8 @@ export const inquiry = z.union([
   z.tuple([z.literal('streams'), name, wallMs]),
   // With program, poller, last poll and last unchanged poll: 1 if the node counts this client itself.
   z.tuple([z.literal('poll'), name, name, wallMs, wallMs]),
+  // The same for a client that no longer counts: 1 if it is connected, was heard from since, or has said goodbye.
+  z.tuple([z.literal('lost'), name, name, wallMs, wallMs]),
   // How many milliseconds ago did the last processes of this program report? At most that many.
   z.tuple([z.literal('reports'), name, z.int().min(1)]),
 ])

@@ -1,6 +1,6 @@
 import { pollingClientsMax } from '../base/limits.ts'
 import { nodeTime } from '../base/node-time.ts'
-import type { Client, Poll } from './client.ts'
+import type { Client, LostClient, Poll } from './client.ts'
 
 /** The assumed interval of a client that has polled once. */
 const firstIntervalMs = 30_000
@@ -64,20 +64,27 @@ export class PollingClients {
     return this.#clients.keys()
   }
 
+  /** Returns the client even if it no longer counts. */
+  get(id: string): PollingClient | undefined {
+    return this.#clients.get(id)
+  }
+
   /** Returns the client if it still counts. */
   find(id: string): PollingClient | undefined {
     const client = this.#clients.get(id)
     return client && performance.now() < client.untilMs ? client : undefined
   }
 
-  /** True if the client counts here with a poll after that time. */
-  hasPolledAfter(id: string, wallMs: number): boolean {
-    return (this.find(id)?.seenWallMs ?? wallMs) > wallMs
-  }
-
   live(): readonly PollingClient[] {
     const nowMs = performance.now()
     return [...this.#clients.values()].filter((client) => nowMs < client.untilMs)
+  }
+
+  *lost(): Generator<LostClient> {
+    for (const client of this.#clients.values()) {
+      const { program, id, untilMs, seenWallMs, unchangedWallMs } = client
+      if (!this.find(id)) yield { client, lostMs: untilMs, inquiry: ['lost', program, id, seenWallMs, unchangedWallMs] }
+    }
   }
 
   #unlistOldest(): void {

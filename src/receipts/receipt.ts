@@ -47,11 +47,16 @@ export async function receiptHere(
   const sinceMs = isReached ? flagTimes.servedSince(scope.namespace, key, version) : Number.POSITIVE_INFINITY
   if (isReached) await clients.ask(sinceMs)
   const before = census?.beforeStart(scope, nodeTime.wallMs())
-  const [listed, former] = await Promise.all([clients.list(scope, sinceMs), before && clients.withoutReturned(before)])
+  const [listed, lost, former] = await Promise.all([
+    clients.list(scope, sinceMs),
+    clients.listLost(scope, sinceMs),
+    before && clients.withoutReturned(before),
+  ])
   const flag = catalog.flags.get(scope.namespace, key)
   const wallMs = nodeTime.wallMs()
   const isOnIn = (environment: string) => flag !== undefined && isOnAt(settingsIn(flag, environment), wallMs)
   const counts = countClients(listed, sinceMs, isOnIn)
+  const namedLost = lost.slice(0, clientsNamedMax).map((client) => describeMissing(client, performance.now()))
   return {
     hasVersion: isReached,
     ...(isReached && sinceMs > 0 && { servedForMs: Math.round(performance.now() - sinceMs) }),
@@ -60,6 +65,7 @@ export async function receiptHere(
     // A node that has not read its census cannot rule out clients.
     unknown: counts.unknown + Number(clients.hasUnlisted) + (former?.count ?? (census ? 1 : 0)),
     ...(former && former.count > 0 && { former }),
+    ...(lost.length > 0 && { lost: { count: lost.length, clients: namedLost } }),
   }
 }
 
@@ -106,8 +112,8 @@ export async function answerNode(
 
 /** Removes the last names of a response that does not fit a datagram. */
 function shortened(receipt: NodeReceipt): NodeReceipt {
-  let missing = receipt.missing
-  while (missing.length > 0 && Buffer.byteLength(JSON.stringify({ ...receipt, missing })) > contentBytesMax)
-    missing = missing.slice(0, -1)
-  return { ...receipt, missing }
+  const short = structuredClone(receipt)
+  for (const names of [short.lost?.clients ?? [], short.missing])
+    while (names.length > 0 && Buffer.byteLength(JSON.stringify(short)) > contentBytesMax) names.pop()
+  return short
 }

@@ -30,6 +30,7 @@ export const nodeReceipt = z.object({
   expectedInMs: count,
   unknown: count,
   missing: z.array(missingClient),
+  lost: z.object({ count, clients: z.array(missingClient) }).optional(),
 })
 export type NodeReceipt = z.infer<typeof nodeReceipt>
 
@@ -51,6 +52,12 @@ export const receipt = z.object({
       unknown: count.describe('Clients that do not answer, or cannot confirm a version'),
     })
     .describe('Clients that keep flags in memory, on the nodes that answer'),
+  lost: z
+    .object({ count, clients: z.array(missingClient.extend({ node: z.string() })).describe('The first of them') })
+    .optional()
+    .describe(
+      'Clients that disappeared in the last 24 hours without confirming this version. They have exited, or may still serve an older one. Not included in clients.total',
+    ),
   switch: z
     .object({
       environment: z.string(),

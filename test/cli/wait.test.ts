@@ -1,6 +1,7 @@
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { adminKey } from '../http/access-keys.ts'
 import { connect } from '../sdk/testbed.ts'
+import { heavy } from '../support/heavy.ts'
 import { createMeshToAsk } from './mesh-to-ask.ts'
 
 /** Creates a node and `silent` members that do not answer it. */
@@ -22,6 +23,21 @@ test('off --wait reports the nodes and clients in which the flag is off', async 
   expect(flags.isEnabled('checkout')).toBe(false)
   const { out: json } = await run('on', 'checkout', '--wait', '--json')
   expect(JSON.parse(json)).toMatchObject({ key: 'checkout', enabled: true, reach: { clients: { confirmed: 1 } } })
+})
+
+test('off --wait stops waiting for a lost client, but does not count it as off', heavy, async () => {
+  const { run, urls } = await createMeshWithout(0)
+  await run('create', 'checkout', '--on')
+  const headers = { accept: 'text/event-stream', authorization: `Bearer ${adminKey}`, 'flags-instance': 'shop-7' }
+  await (await fetch(`${urls[0]}/stream`, { headers })).body?.cancel()
+  expect(await run('off', 'checkout', '--wait')).toMatchObject({
+    code: 0,
+    out: expect.stringMatching(/off in 0 of 1 clients.*\nlost contact with 1 client, which .* old value: .*shop-7/),
+  })
+  expect(JSON.parse((await run('off', 'checkout', '--wait', '--json')).out).reach).toMatchObject({
+    clients: { total: 0 },
+    lost: { count: 1, clients: [{ instance: 'shop-7' }] },
+  })
 })
 
 test('a missing confirmation after the timeout is an error that names who is missing', async () => {

@@ -16,7 +16,8 @@ test('after a change, the page shows where it is in effect and which clients are
   await page.text(/shop-7 at 127\.0\.0\.1 \(FlagsClient\), last seen/)
   paused.abort()
   await expect(response.text()).rejects.toThrow()
-  await page.text('In effect on 1 of 1 node. No client is connected')
+  await page.text(/No client is connected\. Lost contact with 1 client, which may/)
+  await page.text(/shop-7 .* lost contact/)
 })
 
 test('the page continues to ask where a change is in effect after a failed request', async () => {

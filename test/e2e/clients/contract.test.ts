@@ -203,6 +203,24 @@ describe('a client', () => {
     await group.expectNow(flag('pay'), { value: false })
   })
 
+  test('is reported as lost while it is cut off, until it returns to any node', async () => {
+    const { balancer, send, run, client, moveClientsTo } = await startBalanced({ count: 2 })
+    // Behind a visible proxy, this would take 130 seconds.
+    balancer.forwardsAddress = false
+    moveClientsTo(1)
+    const group = await ClientGroup.start({ ...client, discover: false })
+    const reach = () => send('GET', '/flags/pay/reach')
+    await expect.poll(reach).toMatchObject({ clients: { confirmed: group.clients } })
+    balancer.intercepts = (_request, response) => !!response.writeHead(502).end()
+    moveClientsTo(0)
+    const { code, out, err } = await run('off', 'pay', '--wait', '--timeout', '70s')
+    expect([code, out + err]).toEqual([0, expect.stringContaining(`lost contact with ${group.clients} clients`)])
+    await group.expectNow(flag('pay'), { value: true })
+    balancer.intercepts = () => false
+    await expect.poll(reach).toMatchObject({ clients: { confirmed: group.clients } })
+    expect(await reach()).not.toHaveProperty('lost')
+  })
+
   test('holds up a receipt while a proxy turns it away, but not after it closes', async () => {
     const { balancer, send, run, client } = await startBalanced({ count: 2 })
     balancer.intercepts = ({ headers }) => {

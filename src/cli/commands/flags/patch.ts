@@ -34,9 +34,7 @@ export function editing(program: Command, name: string, description: string): Co
     .command(name)
     .description(description)
     .addOption(reasonOption())
-    .addOption(
-      new Option('--wait', 'wait until the change is in effect on all nodes and in all clients').conflicts('at'),
-    )
+    .addOption(new Option('--wait', 'wait until the change reaches all nodes and connected clients').conflicts('at'))
     .option('--timeout <time>', 'maximum time for --wait, such as 30s', parseTimeout, 30_000)
 }
 

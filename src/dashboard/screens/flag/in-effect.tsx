@@ -47,7 +47,7 @@ export function InEffect({ flagKey }: { readonly flagKey: string }) {
     }
   }, [key, namespace, version, environment, flagKey])
   if (!receipt) return null
-  const { nodes, clients, waitingFor } = receipt
+  const { nodes, clients, lost, waitingFor } = receipt
   const reverted = switched && revertedText(receipt, switched.enabled)
   if (reverted)
     return (
@@ -56,14 +56,15 @@ export function InEffect({ flagKey }: { readonly flagKey: string }) {
       </p>
     )
   const stillOn = switched?.enabled === false ? (receipt.switch?.clientsOn ?? 0) : 0
-  const text = t.text([nodes.reached, nodes.total], [clients.confirmed - stillOn, clients.total])
+  const counts = t.text([nodes.reached, nodes.total], [clients.confirmed - stillOn, clients.total])
+  const text = lost ? `${counts}. ${t.lost(lost.count)}` : counts
   if (stillOn > 0)
     return (
       <p class="strip stopped" role="alert">
         {text}. {t.stillOn(stillOn)}
       </p>
     )
-  if (isEverywhere(receipt))
+  if (isEverywhere(receipt) && !lost)
     return (
       <p class="strip done" role="status">
         {text}
@@ -83,6 +84,9 @@ export function InEffect({ flagKey }: { readonly flagKey: string }) {
         ))}
         {waitingFor.formerClients?.map(({ node, count, forMs }) => (
           <li>{t.formerClients(node, count, lasting(forMs))}</li>
+        ))}
+        {lost?.clients.map((client) => (
+          <li>{t.lostClient(clientName(client), client.kind, lasting(client.lastSeenMs))}</li>
         ))}
       </ul>
     </details>

@@ -160,7 +160,7 @@ function summaryOf(
   all: readonly Asked[],
   stopped: NonNullable<Receipt['waitingFor']['formerClients']>,
   showsKeyNames: boolean,
-): Pick<Receipt, 'nodes' | 'clients' | 'waitingFor'> {
+): Pick<Receipt, 'nodes' | 'clients' | 'lost' | 'waitingFor'> {
   const responses = all.flatMap(([, response]) => response ?? [])
   const sum = (count: (one: NodeReceipt) => number) => responses.reduce((total, one) => total + count(one), 0)
   const confirmed = sum((one) => one.confirmed)
@@ -171,6 +171,15 @@ function summaryOf(
   const served = responses.filter(({ hasVersion }) => hasVersion)
   const servedForMs = Math.min(...served.map((one) => one.servedForMs ?? Number.POSITIVE_INFINITY))
   const expectedInMs = Math.max(...responses.map((one) => one.expectedInMs))
+  const lost = sum((one) => one.lost?.count ?? 0)
+  const nameClients = (select: (one: NodeReceipt) => NodeReceipt['missing']) =>
+    all
+      .flatMap(([{ name }, response]) =>
+        response ? select(response).map((client) => ({ ...client, node: name })) : [],
+      )
+      .slice(0, clientsNamedMax)
+      // A client that sends no name goes by that of its API key.
+      .map((client) => (showsKeyNames ? client : { ...client, name: undefined }))
   return {
     nodes: {
       total: all.length,
@@ -184,15 +193,12 @@ function summaryOf(
       ...(expected > 0 && { expectedBy: new Date(nodeTime.wallMs() + expectedInMs).toISOString() }),
       unknown,
     },
+    ...(lost > 0 && { lost: { count: lost, clients: nameClients((one) => one.lost?.clients ?? []) } }),
     waitingFor: {
       nodes: all.flatMap(([{ name, url, state }, response]) =>
         response?.hasVersion ? [] : [{ name, url, reason: response ? 'earlier version' : silenceOf(state) }],
       ),
-      clients: all
-        .flatMap(([{ name }, response]) => response?.missing.map((client) => ({ ...client, node: name })) ?? [])
-        .slice(0, clientsNamedMax)
-        // A client that sends no name goes by that of its API key.
-        .map((client) => (showsKeyNames ? client : { ...client, name: undefined })),
+      clients: nameClients((one) => one.missing),
       ...(formerClients.length > 0 && { formerClients }),
     },
   }
