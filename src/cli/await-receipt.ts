@@ -189,12 +189,9 @@ function describe(reach: Receipt, { enabled, isPartial }: Change, times: Times):
   const confirmed = !isKnown ? clients.confirmed : enabled ? clientsOn : clients.confirmed - clientsOn
   // Nodes of earlier releases do not know which clients belong to the other environments.
   const clientsState = isPartial && !isKnown ? 'received' : state
-  const clientsShare = lost
-    ? share(confirmed, clients.total + lost.count)
-    : `${share(confirmed, clients.total)} connected`
   const lines = [
     [`${nodesState} ${share(reached, nodes.total)} nodes`, times.of('nodes', reached, nodes.servedForMs)],
-    [`${clientsState} in ${clientsShare} clients`, times.of('clients', confirmed)],
+    [`${clientsState} in ${share(confirmed, clients.total)} connected clients`, times.of('clients', confirmed)],
   ] as const
   const width = Math.max(...lines.map(([text]) => text.length))
   const rows = lines.map(([text, tookMs]) => `${text.padEnd(width)}  ${`${tookMs} ms`.padStart(8)}\n`)
