@@ -1,7 +1,17 @@
 import { setImmediate } from 'node:timers/promises'
 import { expect, onTestFinished, test, vi } from 'vitest'
-import { connectionsSliceMs, sliceMs } from '../../src/base/limits.ts'
+import { catchUpMsMax, connectionsSliceMs, requestsSliceMs, sliceMs } from '../../src/base/limits.ts'
 import { yieldEvery } from '../../src/base/pauses/yield-every.ts'
+
+let nowMs = 0
+
+/** Starts late enough that earlier work owes requests no time. */
+async function useFakeClock(): Promise<void> {
+  await setImmediate()
+  nowMs = Math.max(nowMs, Math.ceil(performance.now())) + catchUpMsMax
+  const clock = vi.spyOn(performance, 'now').mockImplementation(() => nowMs)
+  onTestFinished(() => clock.mockRestore())
+}
 
 test('generators take turns, so that one turn of the event loop has the slice of only one', async () => {
   let turn = 0
@@ -30,10 +40,8 @@ test.each([
   ['requests can catch up after each slice, but cannot starve long work', 1, sliceMs, 12],
   ['work in short slices continues in every turn', 1, connectionsSliceMs, 1],
 ])('%s', async (_, requestsMs, turnMs, turnsPerSlice) => {
-  let [nowMs, turn] = [0, 0]
-  await setImmediate()
-  const clock = vi.spyOn(performance, 'now').mockImplementation(() => nowMs)
-  onTestFinished(() => clock.mockRestore())
+  let turn = 0
+  await useFakeClock()
   const turns: number[] = []
   function* work() {
     while (turns.push(turn) < 4) {
@@ -48,4 +56,29 @@ test.each([
     await setImmediate()
   }
   expect(turns).toEqual([0, 1, 2, 3].map((slice) => slice * turnsPerSlice))
+})
+
+test.each([
+  ['requests can catch up during a series of short jobs', 3, 0.2, 0.35],
+  ['jobs that take no longer than a turn of requests never wait', 1, 0.5, 0.5],
+])('%s', async (_, jobMs, shareMin, shareMax) => {
+  let [workedMs, isWorking] = [0, false]
+  await useFakeClock()
+  const startMs = nowMs
+  function* work() {
+    isWorking = true
+    for (let step = 0; step < jobMs; step++) {
+      nowMs++
+      workedMs++
+      yield
+    }
+    isWorking = false
+  }
+  while (workedMs < 100 || isWorking) {
+    if (!isWorking) void yieldEvery(work())
+    nowMs += requestsSliceMs
+    await setImmediate()
+  }
+  expect(workedMs / (nowMs - startMs)).toBeGreaterThanOrEqual(shareMin)
+  expect(workedMs / (nowMs - startMs)).toBeLessThanOrEqual(shareMax)
 })

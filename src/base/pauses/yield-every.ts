@@ -7,9 +7,17 @@ const catchUpFactor = 3
 /** An idle iteration of the event loop takes a few microseconds. One that takes this long has handled several requests. */
 const busyIterationMs = 0.1
 
+interface Slice {
+  /** When the slice ended. */
+  readonly atMs: number
+  readonly workedMs: number
+}
+
 /** The time at which long work began in this iteration of the event loop. Undefined if none has run yet. */
 let sliceStartMs: number | undefined
-let lastPause = { atMs: 0, workedMs: 0 }
+let lastPause: Slice = { atMs: 0, workedMs: 0 }
+/** The last slice, if its work finished without a pause, so that requests had no chance to catch up. */
+let lastFinish: Slice | undefined
 let isCatchingUp = false
 const waiting: (() => void)[] = []
 
@@ -21,13 +29,19 @@ export async function yieldEvery<Result>(steps: Steps<Result>, budgetMs = sliceM
   const iterator = steps[Symbol.iterator]()
   for (;;) {
     const startMs = sliceStartMs ?? startSlice()
+    const resumedMs = performance.now()
     let nowMs: number
     do {
       const step = iterator.next()
-      if (step.done) return step.value
       nowMs = performance.now()
+      if (step.done) {
+        // Quick jobs, such as the checks of a small write, count as ordinary requests.
+        if (nowMs - resumedMs > requestsSliceMs) lastFinish = { atMs: nowMs, workedMs: nowMs - startMs }
+        return step.value
+      }
     } while (nowMs < startMs + budgetMs)
     lastPause = { atMs: nowMs, workedMs: nowMs - startMs }
+    lastFinish = undefined
     await new Promise<void>((resume) => waiting.push(resume))
   }
 }
@@ -51,7 +65,10 @@ export function forEachYielding<Item>(
 
 /** Also schedules the next iteration, which resumes the work that has waited longest. */
 function startSlice(): number {
-  sliceStartMs = performance.now()
+  const nowMs = performance.now()
+  // Time still owed to requests shortens this slice. Otherwise a series of short jobs would never pause.
+  const owedMs = lastFinish ? Math.max(0, catchUpDeadlineMs(lastFinish) - nowMs) : 0
+  sliceStartMs = nowMs - owedMs / catchUpFactor
   void setImmediate().then(() => {
     sliceStartMs = undefined
     if (waiting.length > 0 && !isCatchingUp) void resumeAfterRequests()
@@ -59,12 +76,16 @@ function startSlice(): number {
   return sliceStartMs
 }
 
+function catchUpDeadlineMs({ atMs, workedMs }: Slice): number {
+  return atMs + Math.min(catchUpMsMax, catchUpFactor * (workedMs - requestsSliceMs))
+}
+
 /**
  * Lets the requests that arrived during a slice finish first. They get only `requestsSliceMs` per iteration, so with a slice
  * in every iteration, their backlog would grow for as long as the work runs.
  */
 async function resumeAfterRequests(): Promise<void> {
-  const deadlineMs = lastPause.atMs + Math.min(catchUpMsMax, catchUpFactor * (lastPause.workedMs - requestsSliceMs))
+  const deadlineMs = catchUpDeadlineMs(lastPause)
   let iterationStartMs = lastPause.atMs
   isCatchingUp = true
   for (let nowMs = performance.now(); nowMs < deadlineMs; nowMs = performance.now()) {
