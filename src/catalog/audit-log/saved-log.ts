@@ -1,6 +1,6 @@
 import { parseJson } from '../../base/json/parse-json.ts'
-import type { YieldEvery } from '../../base/pauses/steps.ts'
-import { mapInSteps, runAtOnce } from '../../base/pauses/steps.ts'
+import type { Steps, YieldEvery } from '../../base/pauses/steps.ts'
+import { runAtOnce } from '../../base/pauses/steps.ts'
 import { isLogKey } from '../../base/register-keys.ts'
 import type { RegisterRecord } from '../../crdt/register.ts'
 import { noStamp } from '../../crdt/stamp.ts'
@@ -31,8 +31,8 @@ function countMark(lines: number): string {
   return lines.toString(2).replaceAll('0', ' ').replaceAll('1', '\t')
 }
 
-/** Lines per write to the connection. */
-const linesPerPart = 100
+/** Characters after which a part is written to the connection. A segment's line alone can be longer. */
+const partCharacters = 256 * 1024
 
 /** Returns a line for each record, in parts: the entry for readers, and its register to verify it. */
 export async function* savedLines(
@@ -44,10 +44,16 @@ export async function* savedLines(
   const count = countMark(records.length)
   const lineOf = (record: RegisterRecord, index: number) =>
     `{${markOf(index)}${JSON.stringify({ ...read(record), ...toEvidence(record) }).slice(1, -1)}${count}}\n`
-  for (let at = 0; at < records.length; at += linesPerPart) {
-    const lines = mapInSteps(records.slice(at, at + linesPerPart), (record, i) => lineOf(record, at + i))
-    yield (await yieldEvery(lines)).join('')
+  let at = 0
+  function* nextPart(): Steps<string> {
+    let part = ''
+    for (; at < records.length && part.length < partCharacters; at++) {
+      part += lineOf(records[at] as RegisterRecord, at)
+      yield
+    }
+    return part
   }
+  while (at < records.length) yield await yieldEvery(nextPart())
 }
 
 function toEvidence({ key, stamp, value }: RegisterRecord): Evidence {
