@@ -55,12 +55,10 @@ function* joinChanges(
   changes: readonly ChangedDefinitions[],
   isExpired: boolean,
 ): Steps<ChangedDefinitions> {
-  const before = changes.map((one) => one.before)
-  const after = changes.map((one) => one.after)
-  const left = isExpired ? new Set<string>() : usersIn(before)
-  yield
-  const right = usersIn(after)
-  yield
+  const before = changes.map((one) => one.before as SegmentDefinition | null)
+  const after = changes.map((one) => one.after as SegmentDefinition | null)
+  const left = isExpired ? new Set<string>() : yield* collectUsers(before)
+  const right = yield* collectUsers(after)
   const removed = [...left.difference(right)]
   yield
   const added = [...right.difference(left)]
@@ -78,10 +76,6 @@ function* joinChanges(
     after: withUsers(after[0], shownAdded),
     ...(usersLeftOut > 0 && { usersLeftOut }),
   }
-}
-
-function usersIn(definitions: readonly unknown[]): Set<string> {
-  return collectUsers(definitions as readonly (SegmentDefinition | null)[])
 }
 
 /** Returns the first users, up to `shownCharactersMax`. */

@@ -1,11 +1,15 @@
 import { isObject } from '../../base/is-object.ts'
 import { segmentBytesMax } from '../../base/limits.ts'
+import { mapInSteps, runAtOnce, type Steps } from '../../base/pauses/steps.ts'
 import { resourceKey } from '../../base/register-keys.ts'
 import type { Condition, Segment, SegmentDefinition } from '../../evaluation/model/model.ts'
 import { partKeyOf, partKeysOf, partMark } from '../../evaluation/model/part-keys.ts'
 import { digitsOf } from '../../evaluation/model/values/whole-numbers.ts'
 import { digestOf } from '../../evaluation/ruleset/flag-version.ts'
 import { countCharacters, partCharactersMax, withOrderedUsers } from './user-lists.ts'
+
+/** Adding this many new users to a set takes up to a millisecond. */
+const usersPerStep = 1_000
 
 /** A segment as people send it. */
 export type SegmentBody = Partial<SegmentDefinition> & { readonly key: string }
@@ -45,14 +49,17 @@ export function joinParts<S extends SegmentDefinition & Partial<Segment>>(segmen
   const keys = partKeysOf(segment)
   if (keys.length === 0) return segment
   const parts = keys.map(read).filter((part) => part !== undefined)
-  const users = collectUsers([segment, ...parts])
+  const users = runAtOnce(collectUsers([segment, ...parts]))
   return { ...withoutParts(segment), included: [...users], ...pickNewest([segment, ...parts]) }
 }
 
 /** Returns the users that any of these segments include. `flatMap` takes several times as long for long lists. */
-export function collectUsers(segments: readonly (Pick<SegmentBody, 'included'> | null)[]): Set<string> {
+export function* collectUsers(segments: readonly (Pick<SegmentBody, 'included'> | null)[]): Steps<Set<string>> {
   const users = new Set<string>()
-  for (const segment of segments) for (const user of segment?.included ?? []) users.add(user)
+  for (const segment of segments) {
+    for (const user of segment?.included ?? []) users.add(user)
+    yield
+  }
   return users
 }
 
@@ -106,25 +113,29 @@ function pickNewest(stored: readonly Partial<Segment>[]): Partial<Segment> {
 }
 
 /** Returns a segment and its parts. A list that would fit into one register keeps its order. */
-export function splitUp(body: SegmentBody, read: ReadSegment): readonly [SegmentBody, ...SegmentBody[]] {
+export function* splitUp(body: SegmentBody, read: ReadSegment): Steps<readonly [SegmentBody, ...SegmentBody[]]> {
   const { key, included = [] } = body
   const stored = read(key)
   const before = (stored ? partKeysOf(stored) : []).map((part) => read(part)?.included ?? [])
-  const lists = exceedsRegister(body) ? filled(before, included) : withOrderedUsers(before, [...new Set(included)])
+  const lists = exceedsRegister(body)
+    ? yield* filled(before, included)
+    : withOrderedUsers(before, [...new Set(included)])
   const parts = lists.map((users, at) => ({ key: partKeyOf(key, at), included: users }))
   return [withParts(body, parts.length), ...parts]
 }
 
 /** Returns lists with these users. Users stay in the list that has them, and new ones fill the first with room. */
-function filled(before: readonly (readonly string[])[], included: readonly string[]): readonly string[][] {
-  const left = new Set(included)
-  const lists = before.map((list) => list.filter((user) => left.delete(user)))
+function* filled(before: readonly (readonly string[])[], included: readonly string[]): Steps<readonly string[][]> {
+  const left = new Set<string>()
+  for (const user of included) if (left.add(user).size % usersPerStep === 0) yield
+  const lists = yield* mapInSteps(before, (list) => list.filter((user) => left.delete(user)))
   let index = 0
   let characters = countCharacters(lists[0])
   for (const user of left) {
     const more = countCharacters([user])
     while (characters > 0 && characters + more > partCharactersMax) characters = countCharacters(lists[++index])
     const list = lists[index] ?? []
+    if (list.length === 0) yield
     lists[index] = list
     list.push(user)
     characters += more
