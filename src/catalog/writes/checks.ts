@@ -7,7 +7,12 @@ import {
   type Existing,
 } from '../../evaluation/compile/check/check-references.ts'
 import { newIssues } from '../../evaluation/compile/check/edited-flag.ts'
-import { flagDependents, referenceFinder, segmentDependents } from '../../evaluation/model/dependents.ts'
+import {
+  flagDependents,
+  readReferencesAhead,
+  referenceFinder,
+  segmentDependents,
+} from '../../evaluation/model/dependents.ts'
 import { renamedTo } from '../../evaluation/model/former-key.ts'
 import type { Flag, FlagDefinition, SegmentDefinition } from '../../evaluation/model/model.ts'
 import type { ResourceChange } from '../model/resource-change.ts'
@@ -71,9 +76,11 @@ function referenceIssues({ kind, before, after }: ResourceChange, stored: Existi
 }
 
 /** Finds references to deleted flags and segments. A merge can still remove a resource that others refer to. */
-function* checkDeletions({ changes, others, isSingle }: PendingWrite): Iterable<Finding | undefined> {
+function* checkDeletions({ changes, stored, others, isSingle }: PendingWrite): Iterable<Finding | undefined> {
   const deletions = changes.filter(({ after }) => after === null)
   if (deletions.length === 0) return
+  for (const namespace of new Set(deletions.map((change) => change.namespace)))
+    yield* readReferencesAhead(stored.flags(namespace))
   const isReferenced = isSingle ? () => true : referenceFinder(others)
   for (const change of deletions) {
     const { kind, namespace, key } = change

@@ -14,6 +14,15 @@ export interface DefinitionSource {
 /** Caches references. Definitions are immutable, so finding the dependents of a flag reads 10,000 flags only once. */
 const known = new WeakMap<FlagDefinition | SegmentDefinition, readonly References[]>()
 
+/** Caches the references of these flags in steps, so that the first search after a restart or an import is quick. */
+export function* readReferencesAhead(flags: readonly FlagDefinition[]): Generator<undefined, void> {
+  for (const flag of flags) {
+    if (known.has(flag)) continue
+    referencesOfFlag(flag)
+    yield
+  }
+}
+
 /** Returns an issue for each reference to a flag, in any environment. */
 export function flagDependents(source: DefinitionSource, namespace: string, key: string): InputIssue[] {
   return source
@@ -33,6 +42,7 @@ export function* flagsThatNeed(
   namespace: string,
   needed: readonly { readonly kind: 'flag' | 'segment'; readonly key: string }[],
 ): Steps<readonly FlagDefinition[]> {
+  yield* readReferencesAhead(source.flags(namespace))
   const reached = { flag: new Set<string>(), segment: new Set<string>() }
   for (const { kind, key } of needed) reached[kind].add(key)
   const namesReached = ({ flags, segments }: References) =>
