@@ -1,4 +1,5 @@
 import { isObject } from '../base/is-object.ts'
+import { mapInSteps, type Steps } from '../base/pauses/steps.ts'
 import { detectFormat } from './detect-format.ts'
 import { flagdForm } from './json-logic/flagd-forms.ts'
 
@@ -101,11 +102,13 @@ export function wholeDocument(document: unknown): unknown {
 }
 
 /** Removes `$schema`, and YAML keys without a value (`description:`). */
-export function withoutEmpty(document: unknown): unknown {
+export function* withoutEmpty(document: unknown): Steps<unknown> {
   if (!isObject(document)) return document
   const { $schema: _, ...rest } = document
-  const lists = Object.entries(rest).map(([name, list]) => [name, Array.isArray(list) ? list.map(withValues) : list])
-  return Object.fromEntries(lists.filter(([, list]) => list !== null))
+  const lists: [string, unknown][] = []
+  for (const [name, list] of Object.entries(rest))
+    if (list !== null) lists.push([name, Array.isArray(list) ? yield* mapInSteps(list, withValues) : list])
+  return Object.fromEntries(lists)
 }
 
 /** Without them, a flag that is on serves all users. So an empty one, as from a missing variable, is an error. */

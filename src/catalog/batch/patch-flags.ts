@@ -1,6 +1,7 @@
 import { copied } from '../../authoring/edits/copy-settings.ts'
 import type { Warning } from '../../authoring/warnings/warning.ts'
 import { FlagsError } from '../../base/errors.ts'
+import type { Steps, YieldEvery } from '../../base/pauses/steps.ts'
 import { defaultEnvironment, patchIn } from '../../evaluation/model/effective-settings.ts'
 import { renamedTo } from '../../evaluation/model/former-key.ts'
 import type { FlagDefinition } from '../../evaluation/model/model.ts'
@@ -26,6 +27,7 @@ export interface PatchFlagsDeps {
   readonly ruleset: Ruleset
   readonly flags: Pick<FlagStore, 'draft'>
   readonly applyBatch: ApplyBatch
+  readonly yieldEvery: YieldEvery
 }
 
 type Patches = ReadonlyMap<string, object | null>
@@ -39,7 +41,7 @@ interface Edits {
 
 /** Changes and deletes several flags in one write. Throws the errors of `applyBatch`. */
 export async function patchFlags(
-  { ruleset, flags, applyBatch }: PatchFlagsDeps,
+  { ruleset, flags, applyBatch, yieldEvery }: PatchFlagsDeps,
   { namespace, patches: sent, from }: FlagPatches,
   options: WriteOptions,
 ): Promise<BatchWritten> {
@@ -48,7 +50,9 @@ export async function patchFlags(
   const scope = { ...options, namespace, environment }
   const current = byCurrentKeys(ruleset, scope, sent)
   const { patches, intentOf, copy } =
-    from === undefined ? planPatches(ruleset, scope, current) : planCopy(ruleset, scope, current, from)
+    from === undefined
+      ? await yieldEvery(planPatches(ruleset, scope, current))
+      : planCopy(ruleset, scope, current, from)
   const warnings: Warning[] = []
   const revisions = [...patches].map(([key, patch]): Revision => {
     const revise = (stored: object | undefined) => {
@@ -78,15 +82,15 @@ function byCurrentKeys(ruleset: Ruleset, scope: Scope, sent: FlagPatches['patche
   return patches
 }
 
-function planPatches(ruleset: Ruleset, scope: Scope, patches: Patches): Edits {
+function* planPatches(ruleset: Ruleset, scope: Scope, patches: Patches): Steps<Edits> {
   // The flags that depend on a renamed variation change in the same request.
   const changesVariations = patches.values().some(removesVariation)
-  const intents = new Map(
-    patches.entries().map(([key, sent]) => {
-      const patch = patchIn(scope.environment, sent ?? {})
-      return [key, { ...intentOfPatch(patch, scope), named: namedByPatch(ruleset, scope, patch, changesVariations) }]
-    }),
-  )
+  const intents = new Map<string, ReturnType<IntentOf>>()
+  for (const [key, sent] of patches) {
+    const patch = patchIn(scope.environment, sent ?? {})
+    intents.set(key, { ...intentOfPatch(patch, scope), named: namedByPatch(ruleset, scope, patch, changesVariations) })
+    yield
+  }
   return { patches, intentOf: ({ key }) => intents.get(key) }
 }
 

@@ -24,6 +24,7 @@ import { recoverPlan } from './recover-plan.ts'
 /** Lets a release's clock run only while the release is being served, and keeps its plan when its steps end. */
 export function* checkReleases(write: PendingWrite): Iterable<Finding | undefined> {
   for (const change of write.changes) {
+    yield
     if (change.kind !== 'flag' || !change.after) continue
     if (!mayHaveRelease(change.before as FlagDefinition | null) && !mayHaveRelease(change.after as FlagDefinition))
       continue

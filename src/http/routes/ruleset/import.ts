@@ -195,7 +195,7 @@ async function readDocument(
     readonly coverage?: FileCoverage
   }
 > {
-  if (format === 'flags') return { document: withoutEmpty(wholeDocument(body)) }
+  if (format === 'flags') return { document: await yieldEvery(withoutEmpty(wholeDocument(body))) }
   // Loaded on demand, because few nodes need it and it takes 2 MB.
   const { vendorSteps } = await import('../../../formats/vendor-import.ts')
   const { importers } = await import('../../../features/importers.ts')
