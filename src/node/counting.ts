@@ -1,6 +1,8 @@
 import { join } from 'node:path'
 import type { Logger } from 'pino'
 import type { Now } from '../base/clock.ts'
+import type { Steps } from '../base/pauses/steps.ts'
+import { yieldEvery } from '../base/pauses/yield-every.ts'
 import type { Config } from '../config/config.ts'
 import { type CounterSource, parseCounterKey, type RunId } from '../counters/counter-register.ts'
 import { EvaluationCounter } from '../counters/evaluations/evaluation-counter.ts'
@@ -136,7 +138,7 @@ export class Counting {
     })
     for (const source of [this.evaluations, ...this.#sources]) this.#flush.add(source)
     for (const register of collection.records()) this.#tell(register)
-    this.#run()
+    this.#scheduleFlush(this.#flushNow(false))
   }
 
   async #open() {
@@ -169,17 +171,31 @@ export class Counting {
     if (register) for (const listener of this.#listeners) listener(register)
   }
 
-  #run(): void {
-    this.#timer = setTimeout(() => this.#run(), this.#flushNow(false)).unref()
+  #scheduleFlush(afterMs: number): void {
+    // The node can stop while a flush is paused.
+    if (this.#flush === null) return
+    this.#timer = setTimeout(async () => {
+      this.#scheduleFlush(await yieldEvery(this.#flushInSteps()).catch((error) => this.#onFlushError(error)))
+    }, afterMs).unref()
   }
 
-  /** Errors in counting must not end the process. */
+  *#flushInSteps(): Steps<number> {
+    this.checkRun()
+    yield* this.evaluations.prepareFlush(this.#deps.now())
+    return this.#flushNow(false)
+  }
+
   #flushNow(isLast: boolean): number {
     try {
       return this.#flush?.run(this.#deps.now(), isLast) ?? 0
     } catch (error) {
-      this.#deps.logger.warn({ err: error }, 'failed to flush evaluation counts')
-      return 60_000
+      return this.#onFlushError(error)
     }
+  }
+
+  /** Errors in counting must not end the process. Returns the milliseconds until the next attempt. */
+  #onFlushError(error: unknown): number {
+    this.#deps.logger.warn({ err: error }, 'failed to flush evaluation counts')
+    return 60_000
   }
 }

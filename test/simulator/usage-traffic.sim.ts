@@ -15,9 +15,9 @@ function startCounting(simulation: Simulation): void {
   for (const node of simulation.nodes) {
     const newRun = () => randomHex(simulation.random, 8)
     const counter = new EvaluationCounter(newRun, node.now().wallMs, () => nodes)
-    counter.feedFrom((_, take) => {
+    counter.feedFrom(function* (_, take) {
       for (let i = 0; i < flags; i++)
-        take({ ...cell, flag: `some-flag-of-a-team-${i}` }, 1 + below(simulation.random, 200))
+        yield take({ ...cell, flag: `some-flag-of-a-team-${i}` }, 1 + below(simulation.random, 200))
     })
     const flush = new Flush({ collection: usageOf(node), bytesPerSecond: budget, newRun })
     flush.add(counter)

@@ -1,5 +1,6 @@
 import type { Now } from '../../base/clock.ts'
 import { usageCellsInMeshMax, usageCellsMax, usageMarksInMeshMax, usageMarksMax } from '../../base/limits.ts'
+import { runAtOnce, type Steps } from '../../base/pauses/steps.ts'
 import type { RegisterChange } from '../../base/register.ts'
 import type { CounterSource, RunId } from '../counter-register.ts'
 import {
@@ -19,7 +20,7 @@ import { SliceWriter } from './slice-writer.ts'
 const reviewEveryMs = 600_000
 
 /** Passes on the counts of another component since the last call. */
-export type CountSource = (wallMs: number, take: (cell: Cell, count: number) => void) => void
+export type CountSource = (wallMs: number, take: (cell: Cell, count: number) => void) => Steps
 
 /**
  * Counts evaluations of this process into slices of time. Beyond the limit of cells, it counts them together, and marks
@@ -40,6 +41,7 @@ export class EvaluationCounter implements CounterSource {
   #reviewedMs = 0
   #period = 0
   #total = 0
+  #isCollected = false
 
   /** `newRun` returns a new id at each call. `nodes` returns the number of nodes that count, including this one. */
   constructor(newRun: () => RunId, wallMs: number, nodes: () => number = () => 1) {
@@ -89,12 +91,20 @@ export class EvaluationCounter implements CounterSource {
 
   /** Returns the counts of the next flush. */
   pending({ wallMs }: Now): readonly { readonly cell: Cell; readonly count: number }[] {
-    this.#collect(wallMs)
+    runAtOnce(this.collect(wallMs))
     return Array.from(this.#counts, ([number, count]) => ({ cell: this.#cells.cell(number), count }))
   }
 
+  /** Collects the counts for `flush`, which must follow without a pause. */
+  *prepareFlush({ wallMs }: Now): Steps {
+    yield* this.collect(wallMs)
+    yield
+    this.#isCollected = true
+  }
+
   flush(now: Now, isLast: boolean): readonly RegisterChange[] {
-    this.#collect(now.wallMs)
+    if (!this.#isCollected) runAtOnce(this.collect(now.wallMs))
+    this.#isCollected = false
     this.#cells.noteCounted(this.#counts.keys(), now.wallMs)
     const pages = this.#cells.flush(now.monotonicMs)
     // A run also ends after the clock was set back.
@@ -113,19 +123,20 @@ export class EvaluationCounter implements CounterSource {
     for (const { cell, count } of counts) this.#counts.set(this.#cells.of(cell), count)
   }
 
+  /** Reads the feeds in steps, which leaves little for `pending` to do. */
+  *collect(wallMs: number): Steps {
+    const period = Math.floor(wallMs / markPeriodMs)
+    if (period !== this.#period) this.#marked.clear()
+    this.#period = period
+    for (const feed of this.#feeds) yield* feed(wallMs, (cell, count) => this.add(cell, count))
+  }
+
   /** Each node stores the counts of all, so the limit of each node decreases with their number. */
   readonly #limits = (): CellLimits => ({
     counts: Math.min(usageCellsMax, Math.floor(usageCellsInMeshMax / this.#nodes())),
     // One more for `markedOthers`.
     marks: 1 + Math.min(usageMarksMax, Math.floor(usageMarksInMeshMax / this.#nodes())),
   })
-
-  #collect(wallMs: number): void {
-    const period = Math.floor(wallMs / markPeriodMs)
-    if (period !== this.#period) this.#marked.clear()
-    this.#period = period
-    for (const feed of this.#feeds) feed(wallMs, (cell, count) => this.add(cell, count))
-  }
 
   #needsPlaces({ wallMs, monotonicMs }: Now, hasNewCells: boolean): boolean {
     if (!hasNewCells && monotonicMs - this.#reviewedMs < reviewEveryMs) return false

@@ -1,4 +1,5 @@
 import { keyCharactersMax } from '../../base/limits.ts'
+import type { Steps } from '../../base/pauses/steps.ts'
 import type { CompiledFlag, Ruleset } from '../../evaluation/ruleset/ruleset.ts'
 import { type Cell, missingReason } from '../evaluations/cells.ts'
 import type { OutcomeObserver, Trust } from '../outcome-observer.ts'
@@ -42,8 +43,8 @@ export interface EvaluationMeter extends Enrollment {
   countReported(flag: CountedFlag, evaluation: CountedEvaluation, count: number, userAgent?: string): void
   /** Counts requests for a missing flag. */
   countMissing(flag: CountedFlag, times?: number): void
-  /** Passes on the counts since the last call. */
-  drain(nowMs: number, take: (cell: Cell, count: number) => void): void
+  /** Passes on the counts since the last call. Each is passed on once, even if calls overlap. */
+  drain(nowMs: number, take: (cell: Cell, count: number) => void): Steps
   /** True if the flag or its environment no longer exists. An empty environment stands for any. */
   isDeleted(flag: CountedFlag): boolean
   totals(): Readonly<Counts>
@@ -107,15 +108,15 @@ export function createEvaluationMeter({ outcomes, events, exists, ruleset }: Met
       missing.add(isName ? nameOf({ namespace, environment, key }) : '', times)
     },
 
-    drain(nowMs, take) {
+    *drain(nowMs, take) {
       buffered.flush()
       const tallies = flags.all()
-      for (const tally of tallies) tally.drain(take)
+      for (const tally of tallies) yield tally.drain(take)
       // Last, so that the frequent counters have consecutive numbers. This reduces the size of a slice to a third.
-      for (const tally of tallies) tally.drainClients(nowMs, take)
+      for (const tally of tallies) yield tally.drainClients(nowMs, take)
       flags.drainMarks(take)
       missing.drain((name, count) => take(missingCell(name), count))
-      flags.endDeleted(isDeleted)
+      flags.endDeleted(isDeleted, take)
     },
 
     unnamedEnvironments: new UnnamedEnvironments(ruleset),

@@ -51,14 +51,15 @@ export class FlagTallies {
   }
 
   /**
-   * Removes the tallies of deleted flags and environments, so that new ones have places. Their counts must have been
-   * passed on.
+   * Removes the tallies of deleted flags and environments, so that new ones have places. Passes on their
+   * remaining counts.
    */
-  endDeleted(isDeleted: (flag: CountedFlag) => boolean): void {
+  endDeleted(isDeleted: (flag: CountedFlag) => boolean, take: (cell: Cell, count: number) => void): void {
     const deleted = [...this.#byName].filter(([, tally]) => isDeleted(tally))
     if (deleted.length === 0) return
     this.#series.of(this.all())
     for (const [name, tally] of deleted) {
+      tally.drain(take)
       tally.addTo(this.#ended)
       this.#byName.delete(name)
       this.#series.forget(tally)

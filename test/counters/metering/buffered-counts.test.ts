@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest'
+import { runAtOnce } from '../../../src/base/pauses/steps.ts'
 import { clientReason } from '../../../src/counters/evaluations/cells.ts'
 import { ResultCounts } from '../../../src/counters/metering/buffered-counts.ts'
 import { createEvaluationMeter } from '../../../src/counters/metering/evaluation-meter.ts'
@@ -16,7 +17,7 @@ test('evaluations that are counted together are reported once, with their client
   })
   const flushed = () => {
     const cells: string[] = []
-    meter.drain(0, ({ variation, reason }, count) => cells.push(`${variation} ${reason} ${count}`))
+    runAtOnce(meter.drain(0, ({ variation, reason }, count) => cells.push(`${variation} ${reason} ${count}`)))
     return cells
   }
   for (const userAgent of ['one/1', 'two/1', 'one/1', undefined]) {

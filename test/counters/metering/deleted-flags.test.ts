@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest'
 import { meteredFlagsMax, usageFlagsMax } from '../../../src/base/limits.ts'
+import { runAtOnce } from '../../../src/base/pauses/steps.ts'
 import { clientReason } from '../../../src/counters/evaluations/cells.ts'
 import { createEvaluationMeter } from '../../../src/counters/metering/evaluation-meter.ts'
 import { createRuleset } from '../../../src/evaluation/ruleset/ruleset.ts'
@@ -25,7 +26,7 @@ function meterOf() {
   const series = () => new Map(meter.byFlag().map(({ key, count }) => [key, count]))
   const drained = () => {
     const cells: string[] = []
-    meter.drain(0, ({ flag, reason }) => cells.push(`${flag} ${reason}`))
+    runAtOnce(meter.drain(0, ({ flag, reason }) => cells.push(`${flag} ${reason}`)))
     return cells
   }
   return { meter, evaluate, remove, series, drained }
@@ -78,7 +79,7 @@ test('a client that no longer uses a flag makes room for another', () => {
   const { meter, evaluate } = meterOf()
   const clients = (nowMs: number) => {
     const found: string[] = []
-    meter.drain(nowMs, ({ reason, variation }) => reason === clientReason && found.push(variation))
+    runAtOnce(meter.drain(nowMs, ({ reason, variation }) => reason === clientReason && found.push(variation)))
     return found
   }
   for (let i = 0; i < 9; i++) evaluate('a', 1, `client-${i}/1.0`)
@@ -86,4 +87,18 @@ test('a client that no longer uses a flag makes room for another', () => {
   expect(clients(21_600_000)).toEqual([])
   evaluate('a', 1, 'client-8/1.0')
   expect(clients(21_600_001)).toEqual(['client-8'])
+})
+
+test.each([1, 2, 3, 4, 5, 6])('no evaluation is lost if a flag is deleted during pause %i of a drain', (pause) => {
+  const { meter, evaluate, remove } = meterOf()
+  let [total, pauses] = [0, 0]
+  const drain = () => meter.drain(0, (_, count) => (total += count))
+  for (const key of ['deleted', 'kept']) evaluate(key)
+  for (const _ of drain()) {
+    if (++pauses !== pause) continue
+    for (const key of ['deleted', 'kept']) evaluate(key)
+    remove('deleted')
+  }
+  runAtOnce(drain())
+  expect(total).toBe(4)
 })

@@ -22,6 +22,7 @@ export class Usage {
   *read(now: Now, query: Omit<CountsQuery, 'nowMs'>): Generator<undefined> {
     const nowMs = now.wallMs
     const fromMs = Math.floor(nowMs / minuteMs) * minuteMs
+    for (const _ of this.evaluations.collect(nowMs)) yield
     for (const { cell, count } of this.evaluations.pending(now))
       if (fromMs < query.toMs) query.takerOf(cell)?.(count, fromMs, nowMs)
     yield* countsOf(this.#collection, { ...query, nowMs })
