@@ -1,6 +1,6 @@
 import { isObject } from '../../base/is-object.ts'
 import { nodeTime } from '../../base/node-time.ts'
-import { runAtOnce } from '../../base/pauses/steps.ts'
+import type { Steps } from '../../base/pauses/steps.ts'
 import type { LogEntry } from '../../catalog/audit-log/log-entry.ts'
 import type { ResourceChange } from '../../catalog/model/resource-change.ts'
 import { findWholeKey } from '../../catalog/model/segment-parts.ts'
@@ -51,20 +51,20 @@ const searchedEntriesMax = 10
 export function* unapprovedChanges(
   deps: UnapprovedChangesDeps,
   { namespaces }: Pick<AppliedChange, 'namespaces'>,
-): Generator<undefined, readonly UnapprovedChange[]> {
+): Steps<readonly UnapprovedChange[]> {
   const found: UnapprovedChange[] = []
   for (const [namespace, { flags, segments }] of namespaces) {
     const rules = rulesOf(deps, namespace)
     if (rules.length === 0) continue
     for (const [key, version] of flags) {
       yield
-      for (const environment of unapprovedIn(deps, { kind: 'flag', namespace, key }, version, rules).keys())
+      for (const [environment] of yield* unapprovedIn(deps, { kind: 'flag', namespace, key }, version, rules))
         found.push({ namespace, key, environment })
     }
     const changed = new Map<string, Map<string, Unapproved>>()
     for (const [key, version] of segments) {
       yield
-      for (const [environment, write] of unapprovedIn(deps, { kind: 'segment', namespace, key }, version, rules))
+      for (const [environment, write] of yield* unapprovedIn(deps, { kind: 'segment', namespace, key }, version, rules))
         changed.set(environment, (changed.get(environment) ?? new Map<string, Unapproved>()).set(key, write))
     }
     for (const [environment, writes] of changed)
@@ -80,12 +80,12 @@ function rulesOf({ policies }: UnapprovedChangesDeps, namespace: string): readon
 }
 
 /** Returns the newest unapproved write of a separated node by environment. Reads one log entry for connected nodes. */
-function unapprovedIn(
+function* unapprovedIn(
   { log }: UnapprovedChangesDeps,
   { kind, namespace, key }: Resource,
   version: string | null,
   rules: readonly Rule[],
-): ReadonlyMap<string, Unapproved> {
+): Steps<ReadonlyMap<string, Unapproved>> {
   const found = new Map<string, Unapproved>()
   const [newest] = log.history(namespace, kind, key, 1)
   // A new node receives the log after the flags.
@@ -100,7 +100,7 @@ function unapprovedIn(
   for (const entry of log.history(namespace, kind, key, searchedEntriesMax)) {
     const open = unknown.filter(({ environment, sinceMs }) => !found.has(environment) && sinceMs < Date.parse(entry.at))
     if (open.length === 0 || entry.node !== newest.node || isPermitted(entry)) break
-    const change = { kind, namespace, key, ...runAtOnce(log.readDefinitions(entry)) } as ResourceChange
+    const change = { kind, namespace, key, ...(yield* log.readDefinitions(entry)) } as ResourceChange
     // The log does not say whether a switch-off was requested, so any counts as permitted.
     for (const { environment } of open)
       if (
@@ -117,7 +117,7 @@ function* servedSegments(
   deps: UnapprovedChangesDeps,
   { namespace, environment }: Place,
   writes: ReadonlyMap<string, Unapproved>,
-): Generator<undefined, readonly UnapprovedChange[]> {
+): Steps<readonly UnapprovedChange[]> {
   const { ruleset, log, nodeId } = deps
   const found = new Map<string, UnapprovedChange>()
   const usedBy = (flag: unknown) =>

@@ -1,7 +1,8 @@
 import type { Logger } from 'pino'
 import { deliveriesMax, pageEntriesMax } from '../../base/limits.ts'
 import { nodeTime } from '../../base/node-time.ts'
-import { runAtOnce } from '../../base/pauses/steps.ts'
+import type { Steps } from '../../base/pauses/steps.ts'
+import { yieldEvery } from '../../base/pauses/yield-every.ts'
 import { staggerMs } from '../../base/stagger-ms.ts'
 import type { LogEntry } from '../../catalog/audit-log/log-entry.ts'
 import { withScheduled } from '../../catalog/audit-log/scheduled-entries.ts'
@@ -124,14 +125,14 @@ export class Deliveries {
   }
 
   /** Queues an entry for all webhooks that want it. Waits `restMs` for the marks of other nodes. */
-  offer(entry: LogEntry, restMs = 0, webhooks = this.#deps.hooks.list()): void {
+  *offer(entry: LogEntry, restMs = 0, webhooks = this.#deps.hooks.list()): Steps {
     const { log } = this.#deps
     // All webhooks with the same event share a body.
     const bodies = new Map<WebhookEvent, string>()
     for (const webhook of webhooks) {
       const type = webhookEventOf(webhook, entry)
       if (type === undefined) continue
-      const body = bodies.get(type) ?? bodyOf(type, entry, runAtOnce(log.readDefinitions(entry)))
+      const body = bodies.get(type) ?? bodyOf(type, entry, yield* log.readDefinitions(entry))
       bodies.set(type, body)
       this.tell(webhook, { id: entry.id, at: entry.at, body }, restMs)
     }
@@ -214,7 +215,7 @@ export class Deliveries {
     const entry = withScheduled(entries, nodeTime.wallMs(), true).find((one) => one.id === id)
     const type = entry && webhookEventOf(stored.hook, entry)
     if (!type) return undefined
-    const body = bodyOf(type, entry, runAtOnce(log.readDefinitions(entry)))
+    const body = bodyOf(type, entry, await yieldEvery(log.readDefinitions(entry)))
     const message = signedMessage(stored, { entryId: id, body, pageUrl }, nodeTime.wallMs())
     const response = await post(message, allowPrivate).catch((error: Error) => error)
     const result = resultOf(response)

@@ -1,6 +1,7 @@
 import type { Logger } from 'pino'
 import type { Now } from '../../base/clock.ts'
 import { deliveriesMax } from '../../base/limits.ts'
+import { runAtOnce, type Steps } from '../../base/pauses/steps.ts'
 import { forEachYielding, yieldEvery } from '../../base/pauses/yield-every.ts'
 import type { LogEntry } from '../../catalog/audit-log/log-entry.ts'
 import { scheduledBefore, scheduledEntry } from '../../catalog/audit-log/scheduled-entries.ts'
@@ -50,21 +51,23 @@ export function deliverWebhooks(deps: WebhookDeps) {
   const deliveries = new Deliveries({ hooks, log, marks, backupWallMs, rank, allowPrivate, pageUrl, logger })
   const startedMs = now().wallMs
 
-  function offer(entry: LogEntry, webhooks = hooks.list()): void {
+  function* offer(entry: LogEntry, webhooks = hooks.list()): Steps {
     const atMs = Date.parse(entry.at)
-    if (atMs > now().wallMs - newsMs) deliveries.offer(entry, atMs < startedMs ? settleMs : 0, webhooks)
+    if (atMs > now().wallMs - newsMs) yield* deliveries.offer(entry, atMs < startedMs ? settleMs : 0, webhooks)
   }
 
   /** Registers whose changes are not offered yet: thousands after an import, and each takes up to a millisecond. */
   const changed = new Set<string>()
   let isOffering = false
-  function* offerChanged(): Generator<undefined, void> {
+  function* offerChanged(): Steps {
     isOffering = true
     try {
       for (const registerKey of changed) {
         changed.delete(registerKey)
         const entry = log.entry(registerKey)
-        if (entry) offer(entry)
+        // Only segments can take long to read. A pause would let a flag's next change reach chats first.
+        if (entry?.kind === 'segment') yield* offer(entry)
+        else if (entry) runAtOnce(offer(entry))
         yield
       }
     } finally {
@@ -76,14 +79,15 @@ export function deliverWebhooks(deps: WebhookDeps) {
   function offerToChats(registerKeys: readonly string[]): void {
     const chats = hooks.list().filter(({ format }) => format !== 'event')
     if (chats.length === 0) return
-    for (const entry of registerKeys.flatMap((registerKey) => log.entry(registerKey) ?? [])) offer(entry, chats)
+    for (const entry of registerKeys.flatMap((registerKey) => log.entry(registerKey) ?? []))
+      runAtOnce(offer(entry, chats))
   }
 
   function offerScheduled({ kind, resource, ...instant }: DueChange): void {
     const { namespace, key, version } = resource
     // Gradual changes name no register.
     if (instant.registers.length > 0 && instant.atMs > now().wallMs - newsMs)
-      offer(scheduledEntry({ namespace, kind, key, version, node: nodeId, after: resource }, instant))
+      runAtOnce(offer(scheduledEntry({ namespace, kind, key, version, node: nodeId, after: resource }, instant)))
   }
   const logFailure = (error: unknown) => logger.error({ err: error }, 'failed to notify webhooks of a change')
   const stopListening = catalog.onScheduled((changes) => {
@@ -198,9 +202,9 @@ export async function offerUndelivered({ hooks, log, deliveries }: Undelivered, 
     })
     cursor = page.nextCursor
   } while (cursor !== undefined && waiting.length < deliveriesMax)
-  await forEachYielding(scheduled.reverse(), (entry) => deliveries.offer(entry))
-  await forEachYielding(waiting.reverse(), (registerKey) => {
+  for (const entry of scheduled.reverse()) await yieldEvery(deliveries.offer(entry))
+  for (const registerKey of waiting.reverse()) {
     const entry = log.entry(registerKey)
-    if (entry) deliveries.offer(entry)
-  })
+    if (entry) await yieldEvery(deliveries.offer(entry))
+  }
 }

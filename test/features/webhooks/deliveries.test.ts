@@ -2,6 +2,7 @@ import { pino } from 'pino'
 import { Webhook } from 'standardwebhooks'
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest'
 import { deliveriesMax } from '../../../src/base/limits.ts'
+import { runAtOnce } from '../../../src/base/pauses/steps.ts'
 import type { RegisterChange } from '../../../src/base/register.ts'
 import type { LogEntry } from '../../../src/catalog/audit-log/log-entry.ts'
 import { withScheduled } from '../../../src/catalog/audit-log/scheduled-entries.ts'
@@ -50,7 +51,7 @@ async function nodesWith(
   async function change(key: string): Promise<LogEntry> {
     await catalog.flags.create('default', { key }, { ...writeAs(actor), reason: 'a test' })
     const [entry] = catalog.log.query({ limit: 1 }).entries
-    for (const node of nodes) node.offer(entry!)
+    for (const node of nodes) runAtOnce(node.offer(entry!))
     return entry!
   }
   return { catalog, hook, secret, nodes, marks, change }
@@ -88,7 +89,7 @@ test('a message about a change describes all differences, or counts those that i
   await change('beta')
   for (const body of [{ owner: 'web' }, { owner: 'shop', description: 'x'.repeat(4_000) }])
     await catalog.flags.patch('default', 'beta', body, writeAs(actor))
-  for (const entry of catalog.log.query({ limit: 2 }).entries.toReversed()) nodes[0]!.offer(entry)
+  for (const entry of catalog.log.query({ limit: 2 }).entries.toReversed()) runAtOnce(nodes[0]!.offer(entry))
   await pass(3)
   await expect.poll(() => received.length).toBe(3)
   const data = received.map(({ body }) => JSON.parse(body).data)
@@ -117,7 +118,7 @@ test(
     await catalog.importDocument({ flags }, 'merge', 'default', writeAs(actor))
     await catalog.flags.patch('default', 'f8', { owner: 'web' }, writeAs(actor))
     await catalog.flags.patch('default', 'f7', { enabled: false }, writeAs(actor))
-    for (const entry of catalog.log.query({ limit: 400 }).entries.toReversed()) nodes[0]?.offer(entry)
+    for (const entry of catalog.log.query({ limit: 400 }).entries.toReversed()) runAtOnce(nodes[0]!.offer(entry))
     // Another sender has just used the channel.
     acceptedMs = Date.now() + 1_000
     await pass(1)
@@ -253,7 +254,7 @@ test('a receiver with too many pending messages loses its oldest ones, and other
   for (let index = 0; index < deliveriesMax + 2; index++) node!.tell(hook, { id: `${index}`, at, body: '{}' }, 600_000)
   await webhooksOf(catalog).create({ url, events: ['segment.changed'] }, writeAs(actor))
   for (const key of ['a', 'b']) await catalog.segments.create('default', { key }, writeAs(actor))
-  for (const entry of catalog.log.query({ limit: 2 }).entries) node!.offer(entry)
+  for (const entry of catalog.log.query({ limit: 2 }).entries) runAtOnce(node!.offer(entry))
   await pass(1)
   await expect.poll(() => received.length).toBe(2)
   expect(node!.counters.dropped).toBe(2)
@@ -340,7 +341,7 @@ test('a webhook does not receive changes from before its creation', async () => 
   await pass(1)
   await expect.poll(() => nodes[0]!.counters.delivered).toBe(1)
   await webhooksOf(catalog).create({ url, events: ['flag.changed'] }, writeAs(actor))
-  nodes[0]!.offer(entry)
+  runAtOnce(nodes[0]!.offer(entry))
   await pass(3)
   expect(received.length).toBe(1)
 })
@@ -396,7 +397,7 @@ test('a message about a scheduled change can be sent again', async () => {
   await catalog.flags.create('default', { key: 'sale', enabled: false, switchSchedule }, writeAs(actor))
   vi.setSystemTime(Date.now() + 120_000)
   const [scheduled] = withScheduled(catalog.log.query({ limit: 1 }).entries, Date.now())
-  nodes[0]!.offer(scheduled!)
+  runAtOnce(nodes[0]!.offer(scheduled!))
   await pass(1)
   await expect.poll(() => nodes[0]!.counters.delivered).toBe(1)
   expect(await nodes[0]!.sendAgain(webhooksOf(catalog).find(hook.id)!, scheduled!.id)).toEqual({
