@@ -188,7 +188,14 @@ export async function bytesOf(parts: Iterable<string>): Promise<Buffer> {
     pieces.push(Buffer.from(text))
     text = ''
   })
-  return Buffer.concat([...pieces, Buffer.from(text)])
+  pieces.push(Buffer.from(text))
+  // Like `Buffer.concat`, which would block for too long on the largest documents.
+  const bytes = Buffer.allocUnsafe(pieces.reduce((sum, { length }) => sum + length, 0))
+  let at = 0
+  await forEachYielding(pieces, (piece) => {
+    at += piece.copy(bytes, at)
+  })
+  return bytes
 }
 
 /** Returns an object as JSON in parts: the properties of `head`, then the lists, with one part per item. */
