@@ -14,7 +14,7 @@ import { type FlagSize, hasLongLists, oversizedFlags } from './oversized-flags.t
 import type { SdkTranslator, TranslationSource } from './sdk-format.ts'
 import { changedKeys, findSorted } from './sorted-lists.ts'
 
-export type TranslatedRuleset = Pick<Ruleset, 'environment' | 'faultOf' | 'flags' | 'segments'>
+export type TranslatedRuleset = Pick<Ruleset, 'compileSegments' | 'environment' | 'faultOf' | 'flags' | 'segments'>
 
 /** A flag with an equivalent in the format. */
 export interface Translated<Item> extends FlagSize {
@@ -80,6 +80,7 @@ export class TranslatedFlags<Item> {
 
   /** Translates the outdated flags, one per step. Also returns the flags that are too large to be sent. */
   *update(): Generator<undefined, { readonly replaced: Replaced<Item>; readonly oversized: ReadonlySet<string> }> {
+    if (this.#format.omitsInvalid) yield* this.#ruleset.compileSegments(this.#scope.namespace)
     const replaced: Replaced<Item> = new Map()
     for (const key of this.#takeOutdated()) {
       replaced.set(key, this.translated(key))

@@ -238,12 +238,19 @@ export class NamespaceRules implements Others {
     }
   }
 
+  /** See `Ruleset.compileSegments`. */
+  *compileSegments(): Generator<undefined, void> {
+    for (const segment of this.segments()) {
+      for (const key of [...partKeysOf(segment), segment.key]) {
+        this.#tests.find(key)
+        yield
+      }
+    }
+  }
+
   /** Checks the flags and segments that have changed, one per step. */
   *findInvalid(): Generator<undefined, void> {
-    for (const [key, { register }] of this.#segments) {
-      if (register.live) this.#tests.faultOf(key)
-      yield
-    }
+    yield* this.compileSegments()
     yield* this.#invalid.check()
   }
 

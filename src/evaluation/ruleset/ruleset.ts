@@ -22,6 +22,8 @@ export interface Ruleset {
   compile(): Generator<undefined, void>
   /** Compiles the flags of one environment, one per step. Returns undefined if `all` needs little time anyway. */
   compileIn(namespace: string, environment: string): Generator<undefined, void> | undefined
+  /** Compiles segments, one part per step. Otherwise the first flag that uses long segments compiles them at once. */
+  compileSegments(namespace: string): Generator<undefined, void>
   /** Searches the changed flags and segments for errors, one per step, so that `size` and `invalidFlags` are quick. */
   findInvalid(): Generator<undefined, void>
   /** Returns the keys of the flags with an error in any environment. */
@@ -116,12 +118,14 @@ export function createRuleset(): Ruleset {
     compileIn(namespace, environment) {
       if (rulesOf(namespace).uncompiledIn(environment) <= compiledAtOnceMax) return undefined
       return (function* () {
+        yield* rulesOf(namespace).compileSegments()
         for (const { key } of rulesOf(namespace).flags()) {
           rulesOf(namespace).rules(environment).find(key)
           yield
         }
       })()
     },
+    compileSegments: (namespace) => rulesOf(namespace).compileSegments(),
     *findInvalid() {
       for (const home of rules.values()) yield* home.findInvalid()
     },
