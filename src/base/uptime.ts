@@ -8,8 +8,19 @@ const periodsMax = 24
 
 /** The periods in which at least one node of the cluster was serving flags, as far as this node knows. */
 export class Uptime {
-  #periods: readonly Period[] = []
+  #periods: readonly Period[]
   #servingSinceMs: number | undefined
+  #stoppedMs: number | undefined
+
+  constructor(stored: readonly Period[] = []) {
+    this.#periods = unite(stored)
+    this.#stoppedMs = this.#periods.at(-1)?.[1]
+  }
+
+  /** Since when this node itself has not been serving. Undefined if it is, or does not know. */
+  get stoppedMs(): number | undefined {
+    return this.isServing ? undefined : this.#stoppedMs
+  }
 
   get isServing(): boolean {
     return this.#servingSinceMs !== undefined
@@ -17,6 +28,12 @@ export class Uptime {
 
   startServing(nowMs: number): void {
     this.#servingSinceMs ??= Math.floor(nowMs)
+  }
+
+  stopServing(atMs: number): void {
+    this.#periods = this.list(atMs)
+    this.#servingSinceMs = undefined
+    this.#stoppedMs = Math.floor(atMs)
   }
 
   add(periods: readonly Period[]): void {

@@ -35,8 +35,10 @@ export interface NodeServices {
 /** When the cluster as a whole was serving flags. */
 export interface ClusterUptime {
   readonly known: Uptime
-  /** Adds what the live peers know. */
-  askPeers(): Promise<void>
+  /** Adds what the live peers know. Returns false if one of them did not answer. */
+  askPeers(): Promise<boolean>
+  /** Returns what `OutageRepair.answer` says on the live peers. Undefined stands for no answer. */
+  askRepairs(question: object): Promise<readonly unknown[]>
   /** Records on disk that this node is still serving. */
   save(): Promise<void>
   addRepair(repair: OutageRepair): void
@@ -44,10 +46,10 @@ export interface ClusterUptime {
 
 /** Corrects data after an outage. */
 export interface OutageRepair {
-  /** True if it has to run before the node serves. */
+  /** While true, it runs before the node serves, and before it syncs with each new peer. */
   isPending(): boolean
-  /** True if a missing node may know better. It then runs again before each new peer gets the result. */
-  isProvisional(): boolean
+  /** Returns undefined for a question that it does not know. */
+  answer(question: unknown): unknown
   /** Must not reject. */
   run(): Promise<void>
 }

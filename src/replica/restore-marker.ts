@@ -11,6 +11,8 @@ export interface RestoreMarker {
   readonly restoredWallMs: number
   /** The peers that took part. */
   readonly members: readonly NodeId[]
+  /** True if the operator asked for a clone, so the original is known to exist. */
+  readonly isClone?: boolean | undefined
 }
 
 export function encodeRestoreMarker(backupId: string, marker: RestoreMarker): RegisterRecord {

@@ -18,6 +18,7 @@ export class MemoryStore implements RegisterStore {
       rescue: null,
       isLost: false,
       lacksLog: false,
+      wasClosed: false,
     }
   }
 

@@ -32,7 +32,9 @@ test('off --wait stops waiting for a lost client, but does not count it as off',
   await (await fetch(`${urls[0]}/stream`, { headers })).body?.cancel()
   expect(await run('off', 'checkout', '--wait')).toMatchObject({
     code: 0,
-    out: expect.stringMatching(/off in 0 of 0 connected clients.*\nlost contact with 1 client, which .* old value: .*shop-7/),
+    out: expect.stringMatching(
+      /off in 0 of 0 connected clients.*\nlost contact with 1 client, which .* old value: .*shop-7/,
+    ),
   })
   expect(JSON.parse((await run('off', 'checkout', '--wait', '--json')).out).reach).toMatchObject({
     clients: { total: 0 },

@@ -1,3 +1,4 @@
+import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { percentageOf } from '../../src/authoring/releases/plan.ts'
 import type { Rollout } from '../../src/evaluation/model/model.ts'
@@ -23,6 +24,18 @@ async function release(node: NodeProcess) {
   await ask(node, 'POST', '/flags', { key: 'f', enabled: false })
   const result = await run(node, 'release', 'f', '--steps', '5,25,100', '--every', '1h', '--guard', 'error')
   expect(result).toMatchObject({ code: 0 })
+}
+
+/** The command's shortest step is a minute. */
+async function releaseIn(node: NodeProcess, ms: number) {
+  const weights = (on: number) => [
+    { variation: 'on', weight: on },
+    { variation: 'off', weight: 10_000 - on },
+  ]
+  const guards = JSON.parse('[{"event": "error", "against": "off", "then": "off"}]')
+  const schedule = [{ at: new Date(Date.now() + ms).toISOString(), weights: weights(10_000) }]
+  const fallthrough = { rollout: { weights: weights(500), schedule, guards } }
+  await ask(node, 'POST', '/flags', { key: 'f', enabled: true, fallthrough })
 }
 
 async function percentages(node: NodeProcess, ...hours: number[]) {
@@ -68,14 +81,7 @@ test('a node that restarts alone does not rewind a release that its peer kept se
   const [startA, startB] = [createMachine(cluster), createMachine(cluster)]
   const a = await startA(0)
   const b = await startB(0, a)
-  const weights = (on: number) => [
-    { variation: 'on', weight: on },
-    { variation: 'off', weight: 10_000 - on },
-  ]
-  const guards = JSON.parse('[{"event": "error", "against": "off", "then": "off"}]')
-  const schedule = [{ at: new Date(Date.now() + 15_000).toISOString(), weights: weights(10_000) }]
-  const fallthrough = { rollout: { weights: weights(500), schedule, guards } }
-  await ask(b, 'POST', '/flags', { key: 'f', enabled: true, fallthrough })
+  await releaseIn(b, 15_000)
   await b.end('SIGTERM')
   await expect.poll(() => percentages(a, 0), { timeout: 60_000 }).toEqual([100])
 
@@ -89,4 +95,53 @@ test('a node that restarts alone does not rewind a release that its peer kept se
   while (!isMerged) expect(await percentages(a, 0)).toEqual([100])
   await merging
   expect(await percentages(a, 0)).toEqual([100])
+})
+
+test('a node that returns after a restore brings a later release at the step that it had', async () => {
+  const cluster = uniqueCluster()
+  const startOriginal = createMachine(cluster)
+  const original = await startOriginal(0)
+  const file = join(makeDirectory(), 'flags.backup')
+  await ask(original, 'POST', '/flags', { key: 'earlier' })
+  await run(original, 'backup', file)
+  await release(original)
+  await original.end('SIGKILL')
+  const restored = await createMachine(cluster)(24)
+  expect(await run(restored, 'restore-backup', file)).toMatchObject({ code: 0 })
+  await convergence([restored, await startOriginal(24, restored)])
+  expect(await percentages(restored, 24, 24.9, 25.1)).toEqual([5, 5, 25])
+})
+
+test.each([
+  ['deletion', ['delete', 'f', '--yes']],
+  ['percentage', ['rollout', 'f', '2']],
+  ['new release', ['release', 'f', '--steps', '7,9', '--every', '9d', '--yes']],
+])('a returning node does not overwrite a %s that it has missed', async (_, command) => {
+  const cluster = uniqueCluster()
+  const [startA, startB] = [createMachine(cluster), createMachine(cluster)]
+  const a = await startA(0)
+  const b = await startB(0, a)
+  await release(b)
+  await b.end('SIGTERM')
+  expect(await run(a, ...command)).toMatchObject({ code: 0 })
+  await a.end('SIGTERM')
+  const first = await startA(12)
+  const read = async () => (await ask(first, 'GET', '/flags/f'))?.body.fallthrough
+  const before = await read()
+  await convergence([first, await startB(12, first)])
+  expect(await read()).toEqual(before)
+})
+
+test('a release stands still while all nodes are suspended', async () => {
+  const cluster = uniqueCluster()
+  const a = await createMachine(cluster)(0)
+  const nodes = [a, await createMachine(cluster)(0, a)]
+  await releaseIn(a, 20_000)
+  await convergence(nodes)
+  const dueMs = Date.now() + 20_000
+  for (const node of nodes) process.kill(node.pid, 'SIGSTOP')
+  await expect.poll(() => Date.now(), { timeout: 60_000 }).toBeGreaterThan(dueMs)
+  for (const node of nodes) process.kill(node.pid, 'SIGCONT')
+  // The step is still ahead, and the release is running again.
+  for (const node of nodes) await expect.poll(() => percentages(node, 0, 1)).toEqual([5, 100])
 })

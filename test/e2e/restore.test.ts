@@ -167,6 +167,11 @@ test('--clone leaves out the webhooks of a backup that does not name its cluster
   expect((await ask(clone, 'GET', '/hooks'))?.body).toMatchObject({ hooks: [] })
 })
 
+test("--clone refuses the original's name", async () => {
+  const { cluster, file } = await backUp()
+  expect(await run(await start(cluster), 'restore-backup', file, '--clone')).toMatchObject(failure('its own name'))
+})
+
 test('a restore waits until an unreachable member is forgotten', async () => {
   const [{ file }, [first, second]] = await Promise.all([backUp(), startPair()])
   await second.end('SIGKILL')

@@ -13,11 +13,21 @@ test.each([
   { name: 'a run of an earlier release', storedWallMs: 2 * dayMs, outages: [] },
 ])('the outages known after $name', async ({ storedWallMs, isCopy, outages }) => {
   const [original, copy] = [makeDirectory(), makeDirectory()]
-  const before = await openUptimeFile(original, 0, at(dayMs))
+  const before = await openUptimeFile(original, { storedWallMs: 0, wasClosed: true }, at(dayMs))
   before.uptime.startServing(0)
   await before.close()
   cpSync(original, copy, { recursive: true })
-  const after = await openUptimeFile(isCopy ? copy : original, storedWallMs, at(3 * dayMs))
+  const after = await openUptimeFile(isCopy ? copy : original, { storedWallMs, wasClosed: true }, at(3 * dayMs))
   await after.close()
   expect(after.uptime.outages(3 * dayMs)).toEqual(outages)
+})
+
+test.each([
+  { name: 'a graceful shutdown', wasClosed: true, nowMs: 1.5 * dayMs, outages: [[dayMs, 1.5 * dayMs]] },
+  { name: 'a crash, whose time is unknown', wasClosed: false, nowMs: 1.5 * dayMs, outages: [] },
+  { name: 'a week on a shelf', wasClosed: true, nowMs: 8 * dayMs, outages: [] },
+])('the outages of a 0.5.0 directory after $name', async ({ wasClosed, nowMs, outages }) => {
+  const file = await openUptimeFile(makeDirectory(), { storedWallMs: dayMs, wasClosed }, at(nowMs))
+  await file.close()
+  expect(file.uptime.outages(nowMs)).toEqual(outages)
 })

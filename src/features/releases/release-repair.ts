@@ -1,12 +1,11 @@
 import type { Now } from '../../base/clock.ts'
+import { isObject } from '../../base/is-object.ts'
+import type { Period } from '../../base/uptime.ts'
 import type { Ruleset } from '../../evaluation/ruleset/ruleset.ts'
 import type { ClusterUptime, OutageRepair } from '../../node/feature.ts'
-import { listClockReleases } from './model/clock-releases.ts'
+import { type ClockRelease, listClockReleases } from './model/clock-releases.ts'
 import type { FlagChange } from './model/guard-stop.ts'
 import { holdForOutage, resumeAfterOutage } from './model/outage-changes.ts'
-
-/** A node that returns later leaves an outage to those that have been serving since. */
-const recentMs = 3_600_000
 
 export interface ReleaseRepairDeps {
   readonly ruleset: Pick<Ruleset, 'flags' | 'namespaces'>
@@ -27,27 +26,38 @@ export class ReleaseRepair implements OutageRepair {
   }
 
   isPending(): boolean {
-    return this.isProvisional() || this.#findHolds().length > 0
-  }
-
-  isProvisional(): boolean {
-    return listClockReleases(this.#deps.ruleset).some(({ release }) => release.afterOutage)
+    return this.#listPending().length > 0
   }
 
   async run(): Promise<void> {
-    const { ruleset, uptime, outOfReach, now, write } = this.#deps
-    // A node that returns during the questions has not been asked.
-    const hasAllNodes = outOfReach() === 0
-    await uptime.askPeers()
+    const { uptime, outOfReach, now, write } = this.#deps
+    // A node that returns during the questions is not asked.
+    const hadAllNodes = outOfReach() === 0
+    const [unshared, hasAllAnswers] = await Promise.all([this.#findUnshared(), uptime.askPeers()])
     const { wallMs } = now()
-    const outages = uptime.known.outages(wallMs)
     // Whatever came before the first known period has to count as an outage.
-    const unknown = [0, uptime.known.list(wallMs)[0]?.[0] ?? wallMs] as const
-    for (const change of this.#findHolds()) await write(change)
-    for (const place of listClockReleases(ruleset)) {
-      const change = resumeAfterOutage(place, [unknown, ...outages], hasAllNodes, wallMs)
+    const outages: Period[] = [[0, uptime.known.list(wallMs)[0]?.[0] ?? wallMs], ...uptime.known.outages(wallMs)]
+    // Peers that never had a release did not serve it, however long they were running.
+    const listOutages = (place: ClockRelease): Period[] =>
+      unshared.has(identify(place)) ? [[uptime.known.stoppedMs ?? 0, wallMs]] : outages
+    for (const place of uptime.known.isServing ? [] : this.#listPending()) {
+      const outage = listOutages(place).find(([, upMs]) => upMs === wallMs)
+      const change = outage && holdForOutage(place, outage)
       if (change) await write(change)
     }
+    for (const place of this.#listPending()) {
+      // After the sync, nothing would show that a serving peer did not have the release.
+      const cannotWait = unshared.has(identify(place))
+      const change = resumeAfterOutage(place, listOutages(place), cannotWait || (hadAllNodes && hasAllAnswers), wallMs)
+      if (change) await write(change)
+    }
+  }
+
+  /** A node that is not serving, such as an empty one, has no say. */
+  answer(question: unknown): boolean | null | undefined {
+    if (!isObject(question) || !('hasRelease' in question)) return undefined
+    if (listClockReleases(this.#deps.ruleset).some((place) => identify(place) === question.hasRelease)) return true
+    return this.#deps.uptime.known.isServing ? false : null
   }
 
   /** Call it every few seconds. It saves the uptime after each step, so that a crash does not take the step back. */
@@ -60,10 +70,25 @@ export class ReleaseRepair implements OutageRepair {
     if (this.isPending()) void this.run()
   }
 
-  #findHolds(): readonly FlagChange[] {
+  /** Returns the held releases, and those to hold if no other node was running while this one was down. */
+  #listPending(): readonly ClockRelease[] {
     const { ruleset, uptime, now } = this.#deps
-    const outage = uptime.known.outages(now().wallMs).at(-1)
-    if (uptime.known.isServing || !outage || outage[1] < now().wallMs - recentMs) return []
-    return listClockReleases(ruleset).flatMap((place) => holdForOutage(place, outage) ?? [])
+    const { stoppedMs } = uptime.known
+    return listClockReleases(ruleset).filter(
+      (place) => place.release.afterOutage || (stoppedMs && holdForOutage(place, [stoppedMs, now().wallMs])),
+    )
   }
+
+  async #findUnshared(): Promise<ReadonlySet<string>> {
+    const ids = this.#listPending().map(identify)
+    const answers = await Promise.all(ids.map((id) => this.#deps.uptime.askRepairs({ hasRelease: id })))
+    const isUnshared = (all: readonly unknown[] = []) =>
+      all.includes(false) && all.every((one) => one === false || one === null)
+    return new Set(ids.filter((_, index) => isUnshared(answers[index])))
+  }
+}
+
+/** The planned dates stay the same while a release moves. */
+function identify({ flag, environment, release }: ClockRelease): string {
+  return JSON.stringify([flag.namespace, flag.key, environment, release.dates?.at(-1)])
 }

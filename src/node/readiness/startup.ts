@@ -40,6 +40,8 @@ export interface StartupDeps {
   readonly activation: () => Promise<void> | undefined
   /** The last step before the node serves. Returns undefined if there is nothing to do. */
   readonly repair?: () => Promise<unknown> | undefined
+  /** True while the node repeats that step, after its process was suspended. */
+  readonly isRepairing?: () => boolean
   /** The progress of the first synchronization, or null if none is running. */
   readonly joining: () => Progress | null
   /** The URL at which peers must reach this node. */
@@ -84,6 +86,7 @@ export class Startup {
   }
 
   isStarting(): boolean {
+    if (this.#deps.isRepairing?.()) return true
     return this.#isJoiningLateSeed() || !this.#ready || this.#lacksFlags() || this.#firstActivation !== undefined
   }
 

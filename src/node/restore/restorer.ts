@@ -70,6 +70,10 @@ export class Restorer {
   /** Throws TOO_LARGE if the node would run out of memory, now and at every restart. */
   async plan(backup: Backup, options: { readonly isClone?: boolean | undefined } = {}): Promise<RestorePlan> {
     const { config, mesh, now } = this.#deps
+    if (options.isClone && backup.cluster === config.cluster) {
+      const message = `A clone needs its own name, or it could be mistaken for '${config.cluster}'. Nothing was changed. Restart its nodes with another --cluster and empty data directories.`
+      throw new FlagsError('INVALID', message)
+    }
     const neededBytes = memoryToRestore(backup)
     if (neededBytes > memoryBytes()) {
       const message = `The backup needs at least ${Math.ceil(neededBytes / 2 ** 20)} MB of memory on each node. Nothing was changed. Give the nodes more memory.`
@@ -80,6 +84,7 @@ export class Restorer {
       // A time in the future would silence the webhooks until then.
       backupWallMs: Math.min(backup.createdWallMs, restoredWallMs),
       restoredWallMs,
+      isClone: options.isClone,
       members: mesh.membership
         .members()
         .filter(isLive)

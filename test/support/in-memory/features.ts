@@ -43,7 +43,7 @@ export function createMemoryFeatures(
       listen: () => undefined,
     },
     keyUses,
-    uptime: { known, askPeers: async () => {}, save: async () => {}, addRepair() {} },
+    uptime: { known, askPeers: async () => true, askRepairs: async () => [], save: async () => {}, addRepair() {} },
     rank: () => 0,
     outOfReach: () => 0,
     rules: { get: () => undefined, peers: () => [], root: catalog.root },

@@ -23,7 +23,7 @@ export function addRestoreBackupCommand(program: Command, start: Start): void {
     .command('restore-backup')
     .argument('<file>', 'a file from flags-mesh backup')
     .description('restore a backup into a running, empty cluster')
-    .option('--clone', 'leave out the webhooks, for a drill or a staging copy')
+    .option('--clone', 'for a drill or a staging copy: leave out the webhooks, and never merge with the original')
   addConnectionOptions(command).action(
     start(async ({ api, print, terminal }, file: string, { clone }: { readonly clone?: boolean }) => {
       // The node checks it too, but only after the upload.

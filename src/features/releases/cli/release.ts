@@ -73,7 +73,7 @@ export function addReleaseCommand(program: Command, start: Start): void {
       '--steps <percentages...>',
       'the first applies immediately (default: 5 25 50 100, starting at the current percentage)',
     )
-    .option('--every <time>', 'time between the steps, such as 30m or 1d (default: 1h)', parseInterval)
+    .option('--every <time>', 'time between steps, at least 1m, such as 30m or 1d (default: 1h)', parseInterval)
     .option(
       '--min-users <number>',
       'also hold each step until this many users have had the feature during it (default: 0)',
