@@ -1,6 +1,5 @@
 import { pino } from 'pino'
 import { nodeTime } from '../../../src/base/node-time.ts'
-import { Uptime } from '../../../src/base/uptime.ts'
 import type { Catalog } from '../../../src/catalog/ports.ts'
 import { readConfig } from '../../../src/config/config.ts'
 import { KeyUses } from '../../../src/counters/key-uses.ts'
@@ -10,6 +9,7 @@ import type { HttpSettings } from '../../../src/http/transport/limits.ts'
 import type { Feature, NodeServices } from '../../../src/node/feature.ts'
 import { rememberApprovals } from '../../features/approvals/approvals-of.ts'
 import { memoryWebhooks } from '../../features/webhooks/memory-webhooks.ts'
+import { createMemoryUptime } from './uptime.ts'
 import { createMemoryUsage } from './usage.ts'
 
 const defaults = readConfig([], {})
@@ -26,8 +26,6 @@ export function createMemoryFeatures(
   { usage = createMemoryUsage(), logger = pino({ level: 'silent' }), keyUses = new KeyUses('0000000000000001') } = {},
 ) {
   const { evaluations, counters } = usage
-  const known = new Uptime()
-  known.startServing(0)
   const all = createFeatures({
     catalog,
     config: { ...defaults, ...settings } as NodeServices['config'],
@@ -43,7 +41,7 @@ export function createMemoryFeatures(
       listen: () => undefined,
     },
     keyUses,
-    uptime: { known, askPeers: async () => true, askRepairs: async () => [], save: async () => {}, addRepair() {} },
+    uptime: createMemoryUptime(),
     rank: () => 0,
     outOfReach: () => 0,
     rules: { get: () => undefined, peers: () => [], root: catalog.root },
