@@ -72,6 +72,7 @@ export function compileDecision(definition: FlagDefinition, environment: string,
   const flag: FlagDeps = {
     key: definition.key,
     experiment: definition.experiment,
+    offVariation: targeting.offVariation,
     variations: new Map(Object.entries(definition.variations)),
     hideId: compileHideId(definition.idSalt),
   }
@@ -169,7 +170,6 @@ function compileFallthrough(
   const frame: ServeFrame = {
     at: sharedPath(settings.pathOf('fallthrough')),
     reason: plain ? 'STATIC' : 'DEFAULT',
-    offVariation: settings.targeting.offVariation,
   }
   const { serve: serving, data } = compileServe(fallthrough, frame, flag, compilation)
   const nothing = noValue('DEFAULT')

@@ -13,6 +13,7 @@ import type {
   Targeting,
 } from '../../evaluation/model/model.ts'
 import { segmentReferences } from '../../evaluation/model/references.ts'
+import type { Variations } from '../../evaluation/model/without-subject.ts'
 import type { ExportSource } from '../export-source.ts'
 import { Inexpressible } from '../inexpressible.ts'
 import { overrideLevels } from '../override-cases.ts'
@@ -27,7 +28,7 @@ export interface EnvironmentScope {
 /** Translates the serves of a format. `flagKey` is the key of the flag that contains the serve. */
 export interface FlagDialect extends Dialect {
   /** Returns the name of a variation, or null if the fallthrough applies. Throws Inexpressible. */
-  serve(serve: Serve, flagKey: string): Json
+  serve(serve: Serve, flagKey: string, variations: Variations): Json
   /** True at and after a time. Undefined if the format has no clock. */
   isSince?(atMs: number): Json
   /** Stores the condition of a segment once for all flags, and returns a reference. */
@@ -121,12 +122,13 @@ export class FlagLogic {
   /** Returns an expression with the name of the variation of a flag, or null. */
   #flag(flag: FlagDefinition): Json {
     const settings = settingsIn(flag, this.#environment)
-    const { rules = [], fallthrough } = settings.targeting
+    const { rules = [], fallthrough, offVariation } = settings.targeting
+    const variations = { variations: flag.variations, offVariation }
     const first = this.firstBranches(flag, settings)
     if (first[0]?.[0] === true) return first[0][1]
-    const last = fallthrough ? this.#dialect.serve(fallthrough, flag.key) : null
+    const last = fallthrough ? this.#dialect.serve(fallthrough, flag.key, variations) : null
     const branches = rules.map(({ if: condition, serve }): Branch => {
-      const served = this.#dialect.serve(serve, flag.key)
+      const served = this.#dialect.serve(serve, flag.key, variations)
       const isCertain = typeof served === 'string' || last === null
       return [this.condition(condition), isCertain ? served : { if: [{ '===': [served, null] }, last, served] }]
     })

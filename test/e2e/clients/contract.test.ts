@@ -527,6 +527,36 @@ describe('a provider of OpenFeature', () => {
     await group.expectNow(resolve('none', {}), { value: false, variant: 'off' })
   })
 
+  test('is off without a user at 0%, in any order of the weights and with a coverage of 0', async () => {
+    const { send, client } = await startBalanced()
+    const allTo = (first: string, last: string, coverage?: number) => ({
+      rollout: {
+        coverage,
+        weights: [
+          { variation: first, weight: 10_000 },
+          { variation: last, weight: 0 },
+        ],
+      },
+    })
+    const rules = [{ if: { all: [] }, serve: allTo('off', 'on') }]
+    const flags = {
+      reversed: { fallthrough: allTo('off', 'on') },
+      uncovered: { fallthrough: allTo('on', 'off', 0) },
+      full: { fallthrough: allTo('on', 'off') },
+      text: { rules, variations: { on: 'new', off: 'old' }, offVariation: 'off', fallthrough: { variation: 'on' } },
+      inverted: { fallthrough: allTo('on', 'off'), variations: { on: false, off: true }, offVariation: 'off' },
+    }
+    for (const [key, settings] of Object.entries(flags)) await send('PUT', `/flags/${key}`, { ...on, ...settings })
+    const group = await ClientGroup.start(client)
+    await group.expectSoon(status, { state: 'ready' })
+    await group.expectNow(route('/provider/start'), { started: true })
+    for (const key of ['reversed', 'uncovered'])
+      await group.expectNow(resolve(key, {}), { value: false, variant: 'off' })
+    await group.expectNow(resolve('text', {}, 'String', 'new'), { value: 'old' })
+    for (const key of ['full', 'inverted'])
+      await group.expectNow(resolve(key, {}), { errorCode: 'TARGETING_KEY_MISSING' })
+  })
+
   test('is off without a user at 0% of a vendor algorithm, and leaves other rollouts to fall through', async () => {
     const { send, client } = await startBalanced()
     const cases = ['flagd', 'goff'].flatMap((algorithm) => {

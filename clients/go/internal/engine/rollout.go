@@ -26,10 +26,11 @@ func (t timeline) passed(nowMs int64) (count int) {
 
 // share is the range of buckets of one variation.
 type share struct {
-	end     float64 // The first bucket after the range.
-	split   *Outcome
-	unsplit *Outcome // For contexts without a subject.
-	forAll  *Outcome // The same while the share has all the weight.
+	variation string
+	end       float64 // The first bucket after the range.
+	split     *Outcome
+	unsplit   *Outcome // For contexts without a subject.
+	forAll    *Outcome // The same while the share has all the weight.
 }
 
 // schedule has the shares of a rollout before its first step, and after each step.
@@ -86,7 +87,7 @@ func (fc *flagCompiler) rollout(r *rollout, reason, ruleID string) step {
 			}
 			unsplit := fc.fixed(w.Variation, "DEFAULT", ruleID)
 			unsplit.SubjectMissing = unsplit.ErrorCode == ""
-			shares = append(shares, share{end, split, unsplit, fc.fixed(w.Variation, "DEFAULT", ruleID)})
+			shares = append(shares, share{w.Variation, end, split, unsplit, fc.fixed(w.Variation, "DEFAULT", ruleID)})
 		}
 		return shares
 	}
@@ -94,7 +95,13 @@ func (fc *flagCompiler) rollout(r *rollout, reason, ruleID string) step {
 	for _, planned := range r.Schedule {
 		s.stages, s.starts = append(s.stages, sharesOf(planned.Weights)), s.starts.with(planned.At)
 	}
-	off := fc.off("DEFAULT")
+	offVariation := fc.OffVariation
+	isOff := func(one *share) bool { return offVariation != nil && one.variation == *offVariation }
+	// False also means off, unless the other share has the off variation.
+	isOffForAll := func(first, other *share) bool {
+		return first == s.shareOf(lastBucket) && first.forAll.ErrorCode == "" &&
+			(isOff(first) || first.forAll.Value == false && !isOff(other))
+	}
 	return func(c Context, _ *memo) *Outcome {
 		switch subject, ok := b.subject(c); {
 		case ok:
@@ -102,19 +109,22 @@ func (fc *flagCompiler) rollout(r *rollout, reason, ruleID string) step {
 		case b.withoutSubject == firstWeight:
 			return s.withoutSubject(0)
 		case b.withoutSubject == lastWeight:
+			if first := s.shareOf(0); isOffForAll(first, s.shareOf(math.Inf(1))) {
+				return first.forAll
+			}
 			return s.withoutSubject(math.Inf(1))
 		case reason != "TARGETING_MATCH":
 			// After the fallthrough comes the caller's default, which could turn on a flag at 0%.
-			served := s.withoutSubject(0)
-			if served.ErrorCode == "" && !served.SubjectMissing && (served.Variation == off.Variation || served.Value == false) {
-				return served
+			if first := s.shareOf(0); isOffForAll(first, first) {
+				return first.forAll
 			}
 		}
 		return nil
 	}
 }
 
-// coverage returns whether a subject takes part in a rollout, which can be nil. Contexts without a subject do.
+// coverage returns whether a subject takes part in a rollout, which can be nil. Contexts without a subject do,
+// unless nobody does.
 func coverage(r *rollout, flagKey string) func(Context) bool {
 	if r == nil || r.Coverage == nil {
 		return func(Context) bool { return true }
@@ -122,6 +132,6 @@ func coverage(r *rollout, flagKey string) func(Context) bool {
 	b, covered := ownBuckets(r.bucketing, flagKey, coverageSeed), *r.Coverage
 	return func(c Context) bool {
 		subject, ok := b.subject(c)
-		return !ok || b.bucket(subject) < covered
+		return covered > 0 && (!ok || b.bucket(subject) < covered)
 	}
 }

@@ -3,6 +3,7 @@ import { describeShares, percentText, subjectsText } from '../../../authoring/de
 import { parseList } from '../../../base/text/list-text.ts'
 import { printable } from '../../../base/text/printable.ts'
 import { UsageError } from '../../../config/option-parser.ts'
+import { settingsIn } from '../../../evaluation/model/effective-settings.ts'
 import { assignedAttribute } from '../../../evaluation/model/existing-users.ts'
 import type { FlagDefinition, FlagType } from '../../../evaluation/model/model.ts'
 import { bucketsCount } from '../../../evaluation/model/names.ts'
@@ -14,6 +15,7 @@ import {
   toPercent,
 } from '../../../evaluation/model/values/percentage.ts'
 import { typeOfValues } from '../../../evaluation/model/values/typed-values.ts'
+import { weightWithoutSubject } from '../../../evaluation/model/without-subject.ts'
 import { CommandError, RejectedError } from '../../command-error.ts'
 import { pathOf } from '../../connection/api-client.ts'
 import { flagsNamed } from '../../connection/read-pages.ts'
@@ -105,11 +107,14 @@ function rolloutText(flag: FlagDefinition, environment = 'default', at?: string)
   const shares = describeShares(flag, weights)
   const subjects = subjectsText(rollout && { rollout })
   const counted = shares.endsWith('%') || subjects !== 'users' ? ` of ${subjects}` : ''
+  const { offVariation } = settingsIn(flag, environment).targeting
+  const keyless = weightWithoutSubject(rollout?.weights ?? [], { ...flag, offVariation })
   const sentences = [
     `Set ${flag.key} to ${shares}${counted}${placeOf(environment)}${timeOf(at)}.`,
     coverage !== bucketsCount && `The rollout includes only ${percentText(coverage)} of the ${subjects}.`,
     bucketBy !== 'targetingKey' &&
-      `Users without ${[bucketBy].flat().join(' or ')} get the variation ${rollout?.weights.at(-1)?.variation}.`,
+      coverage > 0 &&
+      `Users without ${[bucketBy].flat().join(' or ')} get the variation ${keyless?.variation}.`,
   ]
   return printable(sentences.filter(Boolean).join(' '))
 }

@@ -1,5 +1,6 @@
 import { isCompared } from '../../model/is-compared.ts'
 import type { Evaluation, EvaluationContext, FlagDefinition, Json, Reason, Rollout, Serve } from '../../model/model.ts'
+import { isOffInsteadOf } from '../../model/without-subject.ts'
 import {
   type Buckets,
   type Compilation,
@@ -31,6 +32,7 @@ export interface FlagDeps {
   readonly key: string
   readonly experiment: FlagDefinition['experiment']
   readonly variations: ReadonlyMap<string, Json>
+  readonly offVariation: string | undefined
   readonly hideId: HideId
 }
 
@@ -40,8 +42,6 @@ export interface ServeFrame {
   /** The reason for a fixed variation. Rollouts use SPLIT. */
   readonly reason: Reason
   readonly ruleId?: string
-  /** Only for the fallthrough. */
-  readonly offVariation?: string | undefined
 }
 
 /** Creates the result for a variation. Throws CompileError if the flag does not have it. */
@@ -151,7 +151,7 @@ function attributesText(bucketBy: string | readonly string[]): string {
 
 /**
  * Returns whether a subject participates in the rollout, or undefined if all do. Contexts without a subject
- * participate, because the rollout handles them.
+ * participate unless nobody does, because the rollout handles them.
  */
 export function compileCoverage(serve: Serve, at: string, flag: FlagDeps): Test | undefined {
   if (!('rollout' in serve) || serve.rollout.coverage === undefined) return undefined
@@ -160,7 +160,7 @@ export function compileCoverage(serve: Serve, at: string, flag: FlagDeps): Test 
   const bucket = bucketOf(salt, coverageSeed)
   return (context, _nowMs, trace) => {
     const subject = read(context)
-    const outcome = subject === undefined || bucket(subject) < coverage
+    const outcome = subject === undefined ? coverage > 0 : bucket(subject) < coverage
     if (trace) {
       trace.push({
         kind: 'coverage',
@@ -191,7 +191,7 @@ function compileRollout(rollout: Rollout, frame: ServeFrame, flag: FlagDeps, com
   const { buckets, allocations } = parts
   noteClock(compilation, buckets)
   if (allocations.length > 1) compilation.changesOnSchedule = true
-  const serve = servingShares(rollout, frame, at, buckets, allocations)
+  const serve = servingShares(rollout, { ...frame, offVariation: flag.offVariation }, at, buckets, allocations)
   if (isCompared(rollout, flag.experiment)) {
     compilation.exposing.push({ ...buckets, serve })
     loadedLibrary('splits')?.noteSplits(rollout, flag.key, buckets, allocations)
@@ -208,7 +208,7 @@ const missingSubject = {
 
 function servingShares(
   { bucketBy = 'targetingKey', curve }: Rollout,
-  { reason, offVariation }: ServeFrame,
+  { reason, offVariation }: ServeFrame & Pick<FlagDeps, 'offVariation'>,
   at: string,
   buckets: Buckets,
   allocations: readonly Allocation<Share>[],
@@ -221,20 +221,21 @@ function servingShares(
     const subject = buckets.subject(context, nowMs)
     if (subject === undefined) {
       const first = shareAt(allocation, next, 0, nowMs)
-      const served = buckets.withoutSubject === 'lastWeight' ? allocation.shares.length - 1 : first
-      const share = allocation.shares[served] as Share
-      // If every subject gets this share, as at 0%, then none is needed.
-      const isForAll = served === first && served === shareAt(allocation, next, lastBucket, nowMs)
-      // After the fallthrough comes the caller's default, which could turn on a flag at 0%.
-      const isOff = share.evaluation && (share.variation === offVariation || share.evaluation.value === false)
-      const staysOff = buckets.withoutSubject === 'fallthrough' && reason !== 'TARGETING_MATCH' && isForAll && isOff
+      const firstShare = allocation.shares[first] as Share
+      const usual = buckets.withoutSubject === 'lastWeight' ? (allocation.shares.at(-1) as Share) : firstShare
+      // If every subject gets the same share, as at 0%, then none is needed.
+      const isOnly = first === shareAt(allocation, next, lastBucket, nowMs)
+      // A last weight of 0 could turn on a flag at 0%, and so could the caller's default after the fallthrough.
+      const canTurnOn = buckets.withoutSubject === 'fallthrough' ? reason !== 'TARGETING_MATCH' : usual !== firstShare
+      const { evaluation } = firstShare
+      const staysOff = canTurnOn && isOnly && evaluation && isOffInsteadOf(usual.variation, evaluation, offVariation)
       if (trace) {
         const applied = staysOff ? 'the only weight' : missingSubject[buckets.withoutSubject]
         const details = `the subject is missing, so ${applied} applies`
         trace.push({ kind: 'rollout', at, subject: attributesText(bucketBy), outcome: null, details })
       }
       if (buckets.withoutSubject === 'fallthrough' && !staysOff) return undefined
-      return isForAll ? forAll(share) : withoutSubject(share)
+      return staysOff || (isOnly && usual === firstShare) ? forAll(firstShare) : withoutSubject(usual)
     }
     const bucket = buckets.bucket(subject)
     const share = shareAt(allocation, next, bucket, nowMs)

@@ -3,6 +3,7 @@ import { compileAllocations } from '../../../evaluation/compile/time/schedule.ts
 import { type EffectiveSettings, settingsIn } from '../../../evaluation/model/effective-settings.ts'
 import type { FlagDefinition, Json, Rollout, Serve, Weight } from '../../../evaluation/model/model.ts'
 import { bucketsCount } from '../../../evaluation/model/names.ts'
+import { type Variations, weightWithoutSubject } from '../../../evaluation/model/without-subject.ts'
 import type { ExportSource } from '../../../formats/export-source.ts'
 import { exportedVariations } from '../../../formats/exported-variations.ts'
 import { Inexpressible, oneAttribute } from '../../../formats/inexpressible.ts'
@@ -77,9 +78,11 @@ class FlagdExport {
     const first = this.#logic.firstBranches(this.#flag, settings)
     const isOff = first[0]?.[0] === true
     const { rules = [], fallthrough } = isOff ? {} : settings.targeting
-    const last = fallthrough ? this.#dialect.serve(fallthrough, this.#flag.key) : null
+    const { offVariation } = settings.targeting
+    const translate = (serve: Serve) => this.#serve(serve, this.#flag.key, { variations, offVariation })
+    const last = fallthrough ? translate(fallthrough) : null
     const branches = rules.map(({ if: condition, serve }): Branch => {
-      return [this.#logic.condition(condition), this.#dialect.serve(serve, this.#flag.key)]
+      return [this.#logic.condition(condition), translate(serve)]
     })
     // Without a result, flagd serves the default variant.
     const hasDefault =
@@ -123,11 +126,11 @@ class FlagdExport {
         this.#evaluators[`segment-${key}`] = condition
         return { $ref: `segment-${key}` }
       },
-      serve: (serve, flagKey) => this.#serve(serve, flagKey),
+      serve: (...args) => this.#serve(...args),
     }
   }
 
-  #serve(serve: Serve, flagKey: string): Json {
+  #serve(serve: Serve, flagKey: string, variations: Variations): Json {
     if ('variation' in serve) return serve.variation
     const isCopy = flagKey !== this.#flag.key
     if ('jsonLogic' in serve) {
@@ -136,7 +139,7 @@ class FlagdExport {
       return serve.jsonLogic
     }
     const { rollout } = serve
-    if ((rollout.algorithm ?? 'flags') === 'flags') return servedToAll(rollout)
+    if ((rollout.algorithm ?? 'flags') === 'flags') return servedToAll(rollout, variations)
     if (rollout.algorithm !== 'flagd')
       throw new Inexpressible(`its percentages use the algorithm "${rollout.algorithm}", and flagd has only "flagd"`)
     if (isCopy) this.#copiesShares = true
@@ -163,9 +166,12 @@ function sameTyped(variations: FlagDefinition['variations']): FlagdFlag['variant
 }
 
 /** A finished rollout serves one variation to all users. */
-function servedToAll({ weights, coverage = bucketsCount, schedule, bucketBy = 'targetingKey' }: Rollout): Json {
+function servedToAll(
+  { weights, coverage = bucketsCount, schedule, bucketBy = 'targetingKey' }: Rollout,
+  variations: Variations,
+): Json {
   const [served, ...others] = weights.filter(({ weight }) => weight > 0)
-  const withoutSubject = weights.at(-1)?.variation
+  const withoutSubject = weightWithoutSubject(weights, variations)?.variation
   if (!served || others.length > 0 || coverage < bucketsCount || schedule)
     throw new Inexpressible('its percentages use the algorithm "flags", and flagd has only "flagd"')
   if (served.variation === withoutSubject) return served.variation

@@ -4,6 +4,7 @@ import { type EffectiveSettings, settingsIn } from '../../../evaluation/model/ef
 import type { Condition, FlagDefinition, Json, Rollout, Rule, Serve } from '../../../evaluation/model/model.ts'
 import { bucketsCount } from '../../../evaluation/model/names.ts'
 import { sameJson } from '../../../evaluation/model/values/same-json.ts'
+import { type Variations, weightWithoutSubject } from '../../../evaluation/model/without-subject.ts'
 import type { ExportSource } from '../../../formats/export-source.ts'
 import { exportedVariations } from '../../../formats/exported-variations.ts'
 import { Inexpressible, oneAttribute } from '../../../formats/inexpressible.ts'
@@ -73,8 +74,10 @@ function targetingOf(flag: FlagDefinition, settings: EffectiveSettings, logic: F
       ? { defaultRule: { variation: off } }
       : { defaultRule: { variation: anyVariation }, disable: true }
   }
-  const { rules = [], fallthrough } = settings.targeting
-  const all = (fallthrough ? [...rules, { if: { all: [] }, serve: fallthrough }] : rules).flatMap(withoutFinished)
+  const { rules = [], fallthrough, offVariation } = settings.targeting
+  const all = (fallthrough ? [...rules, { if: { all: [] }, serve: fallthrough }] : rules).flatMap((rule) =>
+    withoutFinished(rule, { ...flag, offVariation }),
+  )
   const last = all.findIndex((rule) => isAlways(rule.if))
   if (last < 0) throw new Inexpressible('users without a matching rule get no variation')
   const reachable = all.slice(0, last + 1)
@@ -140,8 +143,8 @@ function guardedAttribute(
   return sameJson(condition, hasSplits ? { any: [expected, isEmpty] } : expected) ? attribute : undefined
 }
 
-/** Replaces a finished rollout with one variation for users, and the last one for contexts without a targeting key. */
-function withoutFinished(rule: Rule): Rule[] {
+/** Replaces a finished rollout with one variation for users, and one for contexts without a targeting key. */
+function withoutFinished(rule: Rule, flag: Variations): Rule[] {
   const {
     algorithm = 'flags',
     bucketBy,
@@ -150,11 +153,11 @@ function withoutFinished(rule: Rule): Rule[] {
     schedule,
   }: Partial<Rollout> = 'rollout' in rule.serve ? rule.serve.rollout : {}
   const [served, ...others] = weights?.filter(({ weight }) => weight > 0) ?? []
-  const last = weights?.at(-1)
-  if (algorithm !== 'flags' || !served || !last || others.length > 0 || coverage !== undefined || schedule)
+  const keyless = weightWithoutSubject(weights ?? [], flag)
+  if (algorithm !== 'flags' || !served || !keyless || others.length > 0 || coverage !== undefined || schedule)
     return [rule]
-  const otherwise: Rule = { ...rule, serve: { variation: last.variation } }
-  if (served === last) return [otherwise]
+  const otherwise: Rule = { ...rule, serve: { variation: keyless.variation } }
+  if (served === keyless) return [otherwise]
   if ((bucketBy ?? 'targetingKey') !== 'targetingKey') return [rule]
   const hasKey: Condition = { attribute: 'targetingKey', op: 'exists' }
   const { variation } = served

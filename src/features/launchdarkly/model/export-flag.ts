@@ -12,6 +12,7 @@ import type {
   Serve,
 } from '../../../evaluation/model/model.ts'
 import { bucketsCount } from '../../../evaluation/model/names.ts'
+import { type Variations, weightWithoutSubject } from '../../../evaluation/model/without-subject.ts'
 import type { ExportSource } from '../../../formats/export-source.ts'
 import { Inexpressible } from '../../../formats/inexpressible.ts'
 import { type Case, overrideCases } from '../../../formats/override-cases.ts'
@@ -75,7 +76,7 @@ function decisionOf(flag: Flag, environment: string, writer: ClauseWriter, sourc
   const names = Object.keys(flag.variations)
   const compared = (condition: Condition, serve: Serve) => {
     const trackEvents = 'rollout' in serve && isCompared(serve.rollout, flag.experiment)
-    return casesOf(condition, serve, nowMs).map((one) => ({ ...one, trackEvents }))
+    return casesOf(condition, serve, { ...flag, offVariation }, nowMs).map((one) => ({ ...one, trackEvents }))
   }
   const cases = [
     ...overrideCases(overrides, offVariation).map((one) => ({ ...withTypes(one), trackEvents: false })),
@@ -173,7 +174,7 @@ function withTypes({ if: condition, serve }: Case): Case {
  * Returns what a condition serves. A rollout of another algorithm must serve one variation to all subjects. It becomes
  * two cases if contexts without a subject get another variation.
  */
-function casesOf(condition: Condition, serve: Serve, nowMs: number): readonly Case[] {
+function casesOf(condition: Condition, serve: Serve, flag: Variations, nowMs: number): readonly Case[] {
   if (!('rollout' in serve)) return [{ if: condition, serve }]
   const { rollout } = serve
   if ((rollout.coverage ?? bucketsCount) < bucketsCount || isMoving(rollout, nowMs))
@@ -181,7 +182,7 @@ function casesOf(condition: Condition, serve: Serve, nowMs: number): readonly Ca
   if (rollout.algorithm === 'launchdarkly') return [{ if: condition, serve }]
   const weights = weightsInForce(rollout, nowMs)
   const [only, ...others] = weights.filter(({ weight }) => weight > 0)
-  const withoutSubject = weights.at(-1)
+  const withoutSubject = weightWithoutSubject(weights, flag)
   if (!only || !withoutSubject || others.length > 0 || (rollout.algorithm ?? 'flags') !== 'flags')
     throw new Inexpressible('its rollout does not use the algorithm "launchdarkly"')
   const toOthers = { if: condition, serve: { variation: withoutSubject.variation } }

@@ -169,10 +169,13 @@ test.each<[name: string, rollout: object]>([
   expectSame(ruleset, exported(ruleset, 'child') as object, [{}, ...users], 'child')
 })
 
-test('a finished rollout of any algorithm is exported', () => {
+test.each([
+  ['on', 'off'],
+  ['off', 'on'],
+])('a finished rollout of any algorithm is exported: all %s', (first, last) => {
   const weights = [
-    { variation: 'on', weight: 10_000 },
-    { variation: 'off', weight: 0 },
+    { variation: first, weight: 10_000 },
+    { variation: last, weight: 0 },
   ]
   const ruleset = rulesetOf([{ key: 'f', variations, enabled: true, fallthrough: { rollout: { weights } } }])
   expectSame(ruleset, exported(ruleset) as object, [{}, { targetingKey: 'a' }])

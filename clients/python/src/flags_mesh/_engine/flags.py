@@ -174,7 +174,7 @@ class FlagCompiler(ConditionCompiler):
         if coverage is None:
             return None
         subject, bucket, _ = own_buckets(serve["rollout"], self._key, _COVERAGE_SEED)
-        return lambda context, _memo: (text := subject(context)) is None or bucket(text) < coverage
+        return lambda context, _memo: (0 if (text := subject(context)) is None else bucket(text)) < coverage
 
     def _serve(self, serve: dict[str, Any], reason: Reason, rule_id: str | None) -> _Step:
         if "variation" in serve:
@@ -193,6 +193,7 @@ class FlagCompiler(ConditionCompiler):
         stages = [
             _Stage(
                 ends=[round(end, 1) for end in accumulate(weight["weight"] for weight in step["weights"])][:-1],
+                variations=[weight["variation"] for weight in step["weights"]],
                 split=self._shares(step["weights"], "SPLIT", rule_id, subject if is_compared else None),
                 unsplit=[_without_subject(share) for share in self._shares(step["weights"], "DEFAULT", rule_id, None)],
                 for_all=self._shares(step["weights"], "DEFAULT", rule_id, None),
@@ -209,17 +210,19 @@ class FlagCompiler(ConditionCompiler):
                 return stage.split[bisect_right(stage.ends, bucket(text))](context, memo)
             first = bisect_right(stage.ends, 0)
             served = len(stage.ends) if without_subject == "last" else first
-            # If every subject gets this share, as at 0%, then none is needed.
-            is_for_all = served == first == bisect_right(stage.ends, _LAST_BUCKET)
-            if without_subject != "fallthrough":
-                return (stage.for_all if is_for_all else stage.unsplit)[served](context, memo)
-            if is_for_all and reason != "TARGETING_MATCH":
-                # After the fallthrough comes the caller's default, which could turn on a flag at 0%.
+            # If every subject gets the same share, as at 0%, then none is needed.
+            is_only = first == bisect_right(stage.ends, _LAST_BUCKET)
+            # A last weight of 0 could turn on a flag at 0%, and so could the caller's default after the fallthrough.
+            can_turn_on = reason != "TARGETING_MATCH" if without_subject == "fallthrough" else served != first
+            if is_only and can_turn_on:
                 with suppress(InvalidFlagError):
-                    outcome = stage.for_all[served](context, memo)
-                    if outcome.evaluation.variation == off_variation or outcome.evaluation.value is False:
+                    outcome = stage.for_all[first](context, memo)
+                    is_false = outcome.evaluation.value is False and stage.variations[served] != off_variation
+                    if is_false or outcome.evaluation.variation == off_variation:
                         return outcome
-            return None
+            if without_subject == "fallthrough":
+                return None
+            return (stage.for_all if is_only and served == first else stage.unsplit)[served](context, memo)
 
         return serve
 
@@ -251,6 +254,7 @@ class _Stage:
 
     ends: list[float]
     """The first bucket after each share, except the last."""
+    variations: list[str]
     split: list[Decide]
     unsplit: list[Decide]
     """The shares for contexts without a subject."""
@@ -280,6 +284,6 @@ def _schedule(stages: list[_Stage], starts: list[float], is_linear: bool, clock:
             return stage
         progress = (now_ms - starts[index]) / (starts[index + 1] - starts[index])
         ends = [end + (later - end) * progress for end, later in zip(stage.ends, stages[index + 1].ends, strict=True)]
-        return _Stage(ends, stage.split, stage.unsplit, stage.for_all)
+        return _Stage(ends, stage.variations, stage.split, stage.unsplit, stage.for_all)
 
     return current

@@ -143,6 +143,7 @@ final class FlagCompiler {
         JsonObject rollout = Json.object(serve, "rollout");
         if (!rollout.has("coverage")) return step;
         double coverage = rollout.get("coverage").getAsDouble();
+        if (coverage == 0) return (context, memo) -> outside;
         var buckets = Buckets.own(rollout, outcomes.key(), COVERAGE_SEED);
         return (context, memo) -> {
             String subject = buckets.subject().apply(context);
@@ -156,7 +157,7 @@ final class FlagCompiler {
         if (serve.has("rollout")) {
             var rollout =
                     new Rollout(Json.object(serve, "rollout"), ruleId, definition.has("experiment"), outcomes, clock);
-            return reason.equals("TARGETING_MATCH") ? rollout : rollout.stayingOff(offVariation);
+            return rollout.step(offVariation, reason.equals("TARGETING_MATCH"));
         }
         String variation = Json.text(serve, "variation", NEWER_SCHEMA);
         boolean isUnknown =

@@ -3,16 +3,15 @@ package flagsmesh.internal.engine;
 import com.google.gson.JsonObject;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
 /** Serves variations by percentage. */
-final class Rollout implements Flag.Step {
+final class Rollout {
     private static final double LAST_BUCKET = 9_999.9;
 
     /** The buckets of a variation up to {@code end}. The last two outcomes are for contexts without a subject. */
-    private record Share(double end, Outcome split, Outcome unsplit, Outcome forAll) {}
+    private record Share(String variation, double end, Outcome split, Outcome unsplit, Outcome forAll) {}
 
     private final Buckets buckets;
     private final Timeline timeline;
@@ -43,32 +42,32 @@ final class Rollout implements Flag.Step {
             var split = outcomes.of(served, isCompared && served.errorCode() == null ? buckets.subject() : null);
             var unsplit = outcomes.of(outcomes.evaluation(variation, "DEFAULT", ruleId, true), null);
             var forAll = outcomes.of(outcomes.evaluation(variation, "DEFAULT", ruleId, false), null);
-            shares.add(new Share(end, split, unsplit, forAll));
+            shares.add(new Share(variation, end, split, unsplit, forAll));
         }
         return shares.toArray(Share[]::new);
     }
 
-    @Override
-    public Outcome decide(Map<?, ?> context, Memo memo) {
-        String subject = buckets.subject().apply(context);
-        if (subject != null) return shareOf(buckets.bucket().applyAsDouble(subject)).split;
-        return switch (buckets.withoutSubject()) {
-            case FIRST_WEIGHT -> withoutSubject(shareOf(0));
-            case LAST_WEIGHT -> withoutSubject(shareOf(Double.POSITIVE_INFINITY));
-            case FALLTHROUGH -> null;
+    Flag.Step step(String offVariation, boolean isRule) {
+        return (context, memo) -> {
+            String subject = buckets.subject().apply(context);
+            if (subject != null) return shareOf(buckets.bucket().applyAsDouble(subject)).split;
+            Share first = shareOf(0);
+            Share last = shareOf(Double.POSITIVE_INFINITY);
+            // A last weight of 0 could turn on a flag at 0%, and so could the caller's default after the fallthrough.
+            return switch (buckets.withoutSubject()) {
+                case FIRST_WEIGHT -> withoutSubject(first);
+                case LAST_WEIGHT -> isOffForAll(first, last, offVariation) ? first.forAll : withoutSubject(last);
+                case FALLTHROUGH -> !isRule && isOffForAll(first, first, offVariation) ? first.forAll : null;
+            };
         };
     }
 
-    /** For the fallthrough. After it comes the caller's default, which could turn on a flag at 0%. */
-    Flag.Step stayingOff(String offVariation) {
-        return (context, memo) -> {
-            Outcome outcome = decide(context, memo);
-            if (outcome != null) return outcome;
-            Outcome first = withoutSubject(shareOf(0));
-            var served = first.evaluation();
-            if (served.errorCode() != null || served.subjectMissing()) return null;
-            return served.variation().equals(offVariation) || Boolean.FALSE.equals(served.value()) ? first : null;
-        };
+    /** {@code false} means off, unless the other share has the off variation. */
+    private boolean isOffForAll(Share first, Share other, String offVariation) {
+        var served = withoutSubject(first).evaluation();
+        if (served.errorCode() != null || served.subjectMissing()) return false;
+        return first.variation.equals(offVariation)
+                || Boolean.FALSE.equals(served.value()) && !other.variation.equals(offVariation);
     }
 
     /** If every subject gets this share, as at 0%, then none is needed. */
