@@ -31,7 +31,8 @@ export function diskCache(path: string): RulesetCache {
   async function hasForeignEvents(): Promise<boolean> {
     if ((await stateOfFile()) === known) return false
     try {
-      return JSON.parse((await read()) ?? '{}').reports !== undefined
+      const { reports, unverified } = JSON.parse((await read()) ?? '{}')
+      return (reports ?? unverified) !== undefined
     } catch {
       return false
     }

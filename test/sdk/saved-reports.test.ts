@@ -4,6 +4,7 @@ import { FlagsClient, type RulesetCache } from '../../src/sdk/index.ts'
 import { diskCache } from '../../src/sdk/node.ts'
 import { RemoteFlagsClient } from '../../src/sdk/remote.ts'
 import { temporaryFolder } from '../cli/temporary-folder.ts'
+import { startGuardedTestbed } from '../http/access-keys.ts'
 import { isGoodbye, rulesetOf, scriptedNode, streamOf } from './scripted-node.ts'
 import { until } from './testbed.ts'
 
@@ -27,8 +28,8 @@ function memoryCache(): RulesetCache & { text: string | undefined } {
 }
 
 /** A network that can be down, and the reports that the node behind it has received. */
-function startNetwork() {
-  const node = scriptedNode({ ruleset: [rulesetOf('a', 'v')], stream: [streamOf('retry: 1000\n\n')] })
+function startNetwork(scope = {}) {
+  const node = scriptedNode({ ruleset: [rulesetOf('a', 'v', scope)], stream: [streamOf('retry: 1000\n\n')] })
   const network = {
     isDown: true,
     received: [] as { events?: { event: string }[]; counts?: { flag: string }[]; batch?: string }[],
@@ -134,5 +135,46 @@ test('saving events offline does not make an unverified cache look verified', as
     expect(client.status.warning?.message, event).toContain('may belong to another API key')
     client.track(event, user)
     await client.close()
+  }
+})
+
+test.each([
+  [{ environment: 'production' }, ['new', 'old'], []],
+  [{ environment: 'staging' }, ['new'], ['DROPPED']],
+  [{ environment: 'production', namespace: 'team' }, ['new'], ['DROPPED']],
+])('events saved with another API key wait until a node names the scope %o', async (scope, delivered, codes) => {
+  const [before, after, cache] = [startNetwork({ environment: 'production' }), startNetwork(scope), memoryCache()]
+  before.isDown = false
+  await (await FlagsClient.connect({ urls, cache, apiKey: 'old', fetch: before.fetch })).close()
+  for (const apiKey of ['old', 'new']) {
+    const offline = await FlagsClient.connect({ urls, cache, apiKey, fetch: after.fetch, timeoutMs: 1 })
+    offline.track(apiKey, user)
+    await offline.close()
+  }
+  after.isDown = false
+  const online = await FlagsClient.connect({ urls, cache, apiKey: 'new', fetch: after.fetch })
+  const errors: string[] = []
+  online.on('error', ({ code }) => errors.push(code))
+  await online.close()
+  expect(after.received.flatMap(({ events = [] }) => events.map(({ event }) => event))).toEqual(delivered)
+  expect(errors).toEqual(codes)
+  expect(cache.text).not.toContain('events')
+})
+
+test.each(clients)('a %s delivers its saved events only if the next key has the same scope', async (_name, start) => {
+  const bed = await startGuardedTestbed()
+  const [cache, sent] = [memoryCache(), vi.fn(fetch)]
+  const optionsFor = async (name: string, environment: string) => ({
+    urls: [bed.url],
+    apiKey: await bed.makeKey({ name, role: 'evaluate', environments: [environment] }),
+  })
+  const old = { ...(await optionsFor('old', 'production')), cache }
+  await (await start(old)).close()
+  const offline = await start({ ...old, fetch: startNetwork().fetch })
+  offline.track('purchase', user)
+  await offline.close()
+  for (const environment of ['staging', 'production']) {
+    await (await start({ ...(await optionsFor(environment, environment)), cache: { ...cache }, fetch: sent })).close()
+    expect(JSON.stringify(sent.mock.calls).includes('purchase')).toBe(environment === 'production')
   }
 })

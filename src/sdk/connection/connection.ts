@@ -99,7 +99,8 @@ export abstract class Connection implements Content {
       const { openStorages } = await import('../storages.ts')
       const content = () => this.content()
       const onWarning = (message: string) => this.warn(new FlagsClientError('WARNING', message))
-      const deps = { reporter: this.reporter, content, onFailure, onWarning, use }
+      const onDropped = (message: string) => this.fail(new FlagsClientError('DROPPED', message))
+      const deps = { reporter: this.reporter, content, onFailure, onWarning, onDropped, use }
       Object.assign(this, await openStorages(this.#settings, this, deps))
     } catch (error) {
       onFailure(`options: ${error}`)

@@ -1,4 +1,5 @@
 import type { RulesetCache } from '../options.ts'
+import type { Report } from '../reports/outbox.ts'
 import type { Reporter } from '../reports/reporter.ts'
 
 /** Delay between a change and saving. The text is written as a whole, so one write covers all changes in between. */
@@ -8,6 +9,13 @@ const reportsMax = 100
 
 /** What a client saves, as JSON. */
 export type SavedContent = Readonly<Record<string, unknown>>
+
+/** The reports of an earlier process, by outbox. */
+interface SavedReports {
+  readonly owner: number
+  readonly scope: string | undefined
+  readonly reports: readonly (readonly Report[])[]
+}
 
 export interface CacheDeps {
   readonly cache: RulesetCache
@@ -21,6 +29,7 @@ export interface CacheDeps {
   readonly content: () => SavedContent | undefined
   readonly onFailure: (issue: string) => void
   readonly onWarning: (message: string) => void
+  readonly onDropped: (message: string) => void
 }
 
 /**
@@ -31,6 +40,9 @@ export class CacheKeeper {
   readonly #deps: CacheDeps
   /** undefined for content from an earlier release, until a node confirms it. */
   #owner: number | undefined
+  /** Reports of other API keys. Only a node can tell a rotated key from another environment's. */
+  #unverified: readonly SavedReports[] = []
+  #isConfirmed = false
   #hasSavedReports = false
   #isClosed = false
   #timer: ReturnType<typeof setTimeout> | undefined
@@ -43,15 +55,16 @@ export class CacheKeeper {
 
   /** Passes the saved content to `use`, and the saved reports to the reporter. */
   async load(use: (content: SavedContent) => unknown): Promise<void> {
-    const { cache, owner, dependsOnKey, reporter } = this.#deps
+    const { cache, owner, dependsOnKey } = this.#deps
     try {
       // Caches from earlier releases have no owner.
-      const { reports, owner: writer, ...content } = JSON.parse((await cache.load()) ?? '{}')
+      const { reports, owner: writer, unverified = [], ...content } = JSON.parse((await cache.load()) ?? '{}')
+      this.#unverified = [
+        ...unverified,
+        ...(reports ? [{ owner: writer ?? owner, scope: scopeOf(content), reports }] : []),
+      ]
+      this.#adopt((saved) => saved.owner === owner)
       if ((writer ?? owner) !== owner) throw new Error('it was written for another environment, namespace or API key')
-      // Nodes know the reports by name, and count each once.
-      for (const [index, outbox] of reporter?.outboxes.entries() ?? [])
-        outbox.reports.unshift(...(reports?.[index] ?? []))
-      this.#hasSavedReports = reports !== undefined
       if (Object.keys(content).length === 0) return
       await use(content)
       this.#owner = writer
@@ -68,9 +81,21 @@ export class CacheKeeper {
     this.#saveSoon()
   }
 
-  /** Call it when a node has confirmed the content, so that a cache from an earlier release gets its owner. */
+  /** Call it when a node has confirmed the content, which settles who owns the saved content and reports. */
   confirmed(): void {
-    if (this.#owner === undefined) this.changed()
+    if (this.#isConfirmed) return
+    this.#isConfirmed = true
+    if (this.#owner === undefined || this.#unverified.length > 0) this.changed()
+    this.#adopt(({ scope }) => !!scope && scope === scopeOf(this.#deps.content()))
+  }
+
+  /** Passes saved reports to the reporter. Nodes know them by name, and count each once. */
+  #adopt(isOwn: (saved: SavedReports) => boolean): void {
+    const own = this.#unverified.filter(isOwn)
+    this.#unverified = this.#unverified.filter((saved) => !own.includes(saved))
+    for (const [index, outbox] of this.#deps.reporter?.outboxes.entries() ?? [])
+      outbox.reports.push(...own.flatMap(({ reports }) => reports[index] ?? []))
+    this.#hasSavedReports ||= own.length > 0
   }
 
   #saveSoon(): void {
@@ -101,11 +126,22 @@ export class CacheKeeper {
     const { cache, reporter, content } = this.#deps
     const reports = reporter?.isWaiting ? reporter.outboxes.map((outbox) => outbox.fill(reportsMax)) : undefined
     this.#hasSavedReports = reports !== undefined
-    const text = JSON.stringify({ ...content(), owner: this.#owner, reports })
+    // Not in `confirmed`, which runs before the application can add its listener.
+    if (this.#isConfirmed && this.#unverified.length > 0) {
+      this.#unverified = []
+      this.#deps.onDropped('The client dropped saved reports that may belong to another environment or namespace.')
+    }
+    const unverified = this.#unverified.length > 0 ? this.#unverified : undefined
+    const text = JSON.stringify({ ...content(), owner: this.#owner, reports, unverified })
     this.#saving = this.#saving.then(() => cache.save(text)).catch((error) => this.#fail(error))
   }
 
   #fail(error: unknown): void {
     this.#deps.onFailure(`cache: ${error instanceof Error ? error.message : error}`)
   }
+}
+
+/** Identifies the namespace and environment that a node served. Remote results only have a digest, in their position. */
+function scopeOf({ served, position }: SavedContent = {}): string | undefined {
+  return served ? JSON.stringify(served) : (position as string | undefined)?.split('~')[0]
 }
