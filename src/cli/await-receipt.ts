@@ -46,16 +46,18 @@ export async function printReceipt(
   const isOne = keys.length === 1
   const all: Receipt[] = []
   let lines = ''
+  let areConfirmed = true
   for (const key of keys) {
     const version = isOne ? (response as { readonly version?: string }).version : undefined
-    const { reach, text } = await awaitReceipt(session, { ...change, key, version })
+    const { reach, text, isConfirmed } = await awaitReceipt(session, { ...change, key, version })
     all.push(reach)
+    areConfirmed &&= isConfirmed
     lines += isOne ? text : `${key}:\n${text}`
   }
   await session.print({ ...(response as object), reach: isOne ? all[0] : all }, () => lines)
   const reverted = all.flatMap((reach) => revertedText(reach, change.enabled) ?? [])
   if (reverted.length > 0) throw new CommandError(reverted.join(' '))
-  if (!all.every(isComplete))
+  if (!areConfirmed)
     throw new CommandError(
       `The change is stored, but some nodes or clients did not confirm it within ${change.timeoutMs / 1_000} s.`,
     )
@@ -82,7 +84,10 @@ interface Awaited extends Change {
  * Waits until a version is in effect on all nodes and in all clients, or until the timeout, and shows the progress on a
  * terminal. Returns the last state.
  */
-async function awaitReceipt(session: Session, awaited: Awaited): Promise<{ reach: Receipt; text: string }> {
+async function awaitReceipt(
+  session: Session,
+  awaited: Awaited,
+): Promise<{ reach: Receipt; text: string; isConfirmed: boolean }> {
   const { terminal } = session
   const { sinceMs, timeoutMs } = awaited
   const times = new Times(sinceMs)
@@ -94,7 +99,8 @@ async function awaitReceipt(session: Session, awaited: Awaited): Promise<{ reach
     const text = describe(reach, awaited, times)
     // The node learns of a later write a moment after the node that has made it.
     const isReplaced = nodesAgainst(reach, awaited.enabled) > 0 && reach.switch?.replacedBy !== undefined
-    const isOver = isComplete(reach) || isReplaced || performance.now() - sinceMs >= timeoutMs
+    const isConfirmed = isComplete(reach, performance.now() - sinceMs)
+    const isOver = isConfirmed || isReplaced || performance.now() - sinceMs >= timeoutMs
     if (terminal.watched) {
       if (drawn > 0) terminal.err(`\x1b[${drawn}A\x1b[J`)
       const lines = isOver ? [] : text.trimEnd().split('\n')
@@ -102,12 +108,14 @@ async function awaitReceipt(session: Session, awaited: Awaited): Promise<{ reach
       // A wrapped line would take two rows.
       for (const line of lines) terminal.err(`${line.slice(0, (terminal.columns || 80) - 1)}\n`)
     }
-    if (isOver) return { reach, text }
+    if (isOver) return { reach, text, isConfirmed }
     await delay(askEveryMs)
   }
 }
 
-function isComplete({ nodes, clients }: Receipt): boolean {
+function isComplete({ nodes, clients, lost }: Receipt, waitedMs: number): boolean {
+  // Nodes eventually stop counting a client that a proxy has cut off, but that does not confirm the change.
+  if (lost?.lastCutOffMs !== undefined && lost.lastCutOffMs < waitedMs) return false
   return nodes.reached === nodes.total && clients.confirmed === clients.total
 }
 

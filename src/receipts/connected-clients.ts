@@ -64,6 +64,8 @@ export class ConnectedClients {
   readonly #lostStreams: (LostClient & { readonly program: string })[] = []
   /** By program. */
   readonly #cutOffUntilMs = new BoundedCache<string, number>(streamsMax)
+  /** The contacts of clients for which `canBeTurnedAway` is true. */
+  readonly #proxied = new WeakSet<ClientDescription>()
   readonly #polling = new PollingClients()
   readonly #reports = new RecentReports()
   /** The number of streams with a question that they have not answered. */
@@ -92,6 +94,7 @@ export class ConnectedClients {
     const poller = pollerOf(stream.description, programName)
     this.#polling.delete(digestOf(poller))
     const id = identity && digestIdentity(identity, poller)
+    if (identity && canBeTurnedAway(identity)) this.#proxied.add(stream.description)
     if (id) this.#identified.opened(id, stream)
     else if (this.#closed.has(program)) this.#noteReturn(program)
     else this.#forgetLost(program)
@@ -136,6 +139,7 @@ export class ConnectedClients {
   polled(poll: Poll): void {
     if (poll.identity) {
       const id = digestIdentity(poll.identity, pollerOf(poll.description, poll.program))
+      if (canBeTurnedAway(poll.identity)) this.#proxied.add(poll.description)
       this.#identified.polled(id, poll, canBeTurnedAway(poll.identity) ? vanishedMs : 0)
       return
     }
@@ -197,7 +201,7 @@ export class ConnectedClients {
   }
 
   /** Returns the lost clients that may lack the flags of `sinceMs`, unless they have returned to any node. */
-  async listLost(scope: ClientScope, sinceMs: number): Promise<readonly Client[]> {
+  async listLost(scope: ClientScope, sinceMs: number): Promise<readonly LostClient[]> {
     const oldestMs = performance.now() - lostReportedMs
     const pollers = this.#polling.lost().filter(({ inquiry }) => sumOf(this.respond(inquiry)) === 0)
     // Closed browser tabs must not crowd out the names of servers.
@@ -208,12 +212,18 @@ export class ConnectedClients {
     const found = await this.#peers.inquire(lost.slice(0, lostClientsCheckedMax).map(({ inquiry }) => inquiry))
     // Each new stream of a program accounts for only one of its lost ones.
     const returned = new Map<string, number>()
-    return lost.flatMap(({ client, inquiry: [kind, program] }, index) => {
+    return lost.filter(({ inquiry: [kind, program] }, index) => {
       const used = kind === 'streams' ? (returned.get(program) ?? 0) : 0
-      if (sumOf(found[index]) <= used) return [client]
+      if (sumOf(found[index]) <= used) return true
       if (kind === 'streams') returned.set(program, used + 1)
-      return []
+      return false
     })
+  }
+
+  /** Returns the time since the last of these clients that a proxy may have cut off was lost, if there is one. */
+  sinceLastCutOff(lost: readonly LostClient[]): number | undefined {
+    const times = lost.filter(({ client }) => this.#proxied.has(client.description)).map(({ lostMs }) => lostMs)
+    return times.length > 0 ? Math.ceil(performance.now() - Math.max(...times)) : undefined
   }
 
   /** Returns the clients of a stopped process without those that count at a live node. */

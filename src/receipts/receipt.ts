@@ -56,7 +56,7 @@ export async function receiptHere(
   const wallMs = nodeTime.wallMs()
   const isOnIn = (environment: string) => flag !== undefined && isOnAt(settingsIn(flag, environment), wallMs)
   const counts = countClients(listed, sinceMs, isOnIn)
-  const namedLost = lost.slice(0, clientsNamedMax).map((client) => describeMissing(client, performance.now()))
+  const namedLost = lost.slice(0, clientsNamedMax).map(({ client }) => describeMissing(client, performance.now()))
   return {
     hasVersion: isReached,
     ...(isReached && sinceMs > 0 && { servedForMs: Math.round(performance.now() - sinceMs) }),
@@ -65,7 +65,9 @@ export async function receiptHere(
     // A node that has not read its census cannot rule out clients.
     unknown: counts.unknown + Number(clients.hasUnlisted) + (former?.count ?? (census ? 1 : 0)),
     ...(former && former.count > 0 && { former }),
-    ...(lost.length > 0 && { lost: { count: lost.length, clients: namedLost } }),
+    ...(lost.length > 0 && {
+      lost: { count: lost.length, clients: namedLost, lastCutOffMs: clients.sinceLastCutOff(lost) },
+    }),
   }
 }
 

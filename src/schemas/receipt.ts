@@ -11,6 +11,8 @@ const missingClient = z.object({
   pollsEveryMs: count.optional().describe('Only for clients that poll'),
 })
 
+const lastCutOffMs = count.optional().describe('Time since one of our server clients behind a proxy last became lost')
+
 const formerClients = z.object({
   count,
   forMs: count.describe('Time until all of them have had time to reconnect or poll'),
@@ -30,7 +32,7 @@ export const nodeReceipt = z.object({
   expectedInMs: count,
   unknown: count,
   missing: z.array(missingClient),
-  lost: z.object({ count, clients: z.array(missingClient) }).optional(),
+  lost: z.object({ count, lastCutOffMs, clients: z.array(missingClient) }).optional(),
 })
 export type NodeReceipt = z.infer<typeof nodeReceipt>
 
@@ -53,7 +55,11 @@ export const receipt = z.object({
     })
     .describe('Clients that keep flags in memory, on the nodes that answer'),
   lost: z
-    .object({ count, clients: z.array(missingClient.extend({ node: z.string() })).describe('The first of them') })
+    .object({
+      count,
+      lastCutOffMs,
+      clients: z.array(missingClient.extend({ node: z.string() })).describe('The first of them'),
+    })
     .optional()
     .describe(
       'Clients that disappeared in the last 24 hours without confirming this version. They have exited, or may still serve an older one. Not included in clients.total',

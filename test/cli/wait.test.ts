@@ -1,6 +1,6 @@
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { adminKey } from '../http/access-keys.ts'
-import { connect } from '../sdk/testbed.ts'
+import { connect, until } from '../sdk/testbed.ts'
 import { heavy } from '../support/heavy.ts'
 import { createMeshToAsk } from './mesh-to-ask.ts'
 
@@ -40,6 +40,28 @@ test('off --wait stops waiting for a lost client, but does not count it as off',
     clients: { total: 0 },
     lost: { count: 1, clients: [{ instance: 'shop-7' }] },
   })
+})
+
+test.each([
+  ['/stream', true, 1],
+  ['/ruleset', true, 1],
+  ['/ruleset', false, 0],
+])('if a proxied client of %s (goodbye=%s) is lost during --wait, it exits with %i', async (path, goodbye, code) => {
+  const { run, urls, beds } = await createMeshWithout(0)
+  await run('create', 'checkout', '--on')
+  const accept = `${path === '/stream' ? 'text/event-stream' : 'application/json'};protocol=2;client=a;goodbye=${goodbye}`
+  const headers = { accept, authorization: `Bearer ${adminKey}`, 'x-forwarded-for': '127.0.0.2' }
+  await (await fetch(urls[0] + path, { headers })).body?.cancel()
+  const wait = () => run('off', 'checkout', '--wait', '--timeout', '5m')
+  const waiting = wait()
+  await until(() => !beds[0]?.catalog.flags.get('default', 'checkout')?.enabled)
+  const now = performance.now.bind(performance)
+  const startMs = now()
+  const clock = vi.spyOn(performance, 'now').mockImplementation(() => startMs + (now() - startMs) * 200)
+  onTestFinished(() => clock.mockRestore())
+  const out = expect.stringContaining('lost contact with 1 client')
+  expect(await waiting).toMatchObject({ code, out })
+  expect(await wait()).toMatchObject({ code: 0, out })
 })
 
 test('a missing confirmation after the timeout is an error that names who is missing', async () => {

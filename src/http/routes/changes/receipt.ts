@@ -172,6 +172,8 @@ function summaryOf(
   const servedForMs = Math.min(...served.map((one) => one.servedForMs ?? Number.POSITIVE_INFINITY))
   const expectedInMs = Math.max(...responses.map((one) => one.expectedInMs))
   const lost = sum((one) => one.lost?.count ?? 0)
+  const cutOffMs = responses.flatMap((one) => one.lost?.lastCutOffMs ?? [])
+  const lastCutOffMs = cutOffMs.length > 0 ? Math.min(...cutOffMs) : undefined
   const nameClients = (select: (one: NodeReceipt) => NodeReceipt['missing']) =>
     all
       .flatMap(([{ name }, response]) =>
@@ -193,7 +195,7 @@ function summaryOf(
       ...(expected > 0 && { expectedBy: new Date(nodeTime.wallMs() + expectedInMs).toISOString() }),
       unknown,
     },
-    ...(lost > 0 && { lost: { count: lost, clients: nameClients((one) => one.lost?.clients ?? []) } }),
+    ...(lost > 0 && { lost: { count: lost, lastCutOffMs, clients: nameClients((one) => one.lost?.clients ?? []) } }),
     waitingFor: {
       nodes: all.flatMap(([{ name, url, state }, response]) =>
         response?.hasVersion ? [] : [{ name, url, reason: response ? 'earlier version' : silenceOf(state) }],
