@@ -312,6 +312,8 @@ describe('a client', () => {
 
     // Go and JavaScript have no interrupts, and exit when they run out of memory.
     const threaded = new ClientGroup(group.services.filter(({ language }) => ['python', 'java'].includes(language)))
+    // Their first listener throws an exception that cannot be printed. This is the second one's.
+    await threaded.expectNow(status, { warning: expect.stringContaining('database is down') })
     await threaded.each(route('/fault/interrupt'))
     await expectRecovery('interrupt')
     await threaded.each(route('/fault/memory'))

@@ -3,6 +3,7 @@ import logging
 import os
 import threading
 from collections.abc import Callable
+from contextlib import suppress
 from pathlib import Path
 from typing import Any, Final
 
@@ -61,8 +62,12 @@ class Store:
             # During `refresh`, Ctrl-C and `sys.exit` are meant for the caller.
             if not isinstance(error, Exception) and threading.current_thread() is threading.main_thread():
                 raise
-            self.listener_failure = f"A listener failed: {error!r}"
-            log.exception("a listener for changes of flags failed")
+            # Describing the error runs application code, which can fail too.
+            self.listener_failure = f"A listener failed: {type(error).__name__}"
+            with suppress(Exception):
+                self.listener_failure = f"A listener failed: {error!r}"
+            with suppress(Exception):
+                log.exception("a listener for changes of flags failed")
 
     def _definitions_after(self, document: dict[str, Any]) -> Definitions:
         held, removed, ahead = self.ruleset.definitions, document.get("removed"), document.get("ahead")

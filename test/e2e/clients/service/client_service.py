@@ -79,8 +79,18 @@ def close() -> None:
     flags.close()
 
 
+class UnprintableExit(SystemExit):
+    def __repr__(self) -> str:
+        raise AttributeError
+
+
+def exit_unprintably(_keys: object) -> None:
+    raise UnprintableExit
+
+
 @app.post("/fault/listener")
 def add_failing_listener() -> None:
+    flags.on_change(exit_unprintably)
     flags.on_change(lambda _: sys.exit("The database is down."))
 
 

@@ -40,9 +40,19 @@ final class Listeners<T> {
             try {
                 listener.accept(news);
             } catch (Throwable error) {
-                failure = "A listener failed: " + error;
-                Log.warn("a listener failed", error);
+                String description = describe(error);
+                failure = "A listener failed: " + description;
+                Log.warn("a listener failed", description);
             }
+        }
+    }
+
+    /** An exception's message is application code, which can fail too. */
+    private static String describe(Throwable error) {
+        try {
+            return error.toString();
+        } catch (Throwable ignored) {
+            return error.getClass().getName();
         }
     }
 }

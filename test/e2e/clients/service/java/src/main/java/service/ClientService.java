@@ -143,6 +143,12 @@ public class ClientService {
 
     @PostMapping("/fault/listener")
     void addFailingListener() {
+        flags.onChange(keys -> throwUnchecked(new SQLException() {
+            @Override
+            public String getMessage() {
+                throw new IllegalStateException();
+            }
+        }));
         flags.onChange(keys -> throwUnchecked(new SQLException("The database is down.")));
     }
 
