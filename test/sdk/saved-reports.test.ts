@@ -178,3 +178,11 @@ test.each(clients)('a %s delivers its saved events only if the next key has the 
     expect(JSON.stringify(sent.mock.calls).includes('purchase')).toBe(environment === 'production')
   }
 })
+
+test('a bigint event value is sent as a number', async () => {
+  const network = Object.assign(startNetwork(), { isDown: false })
+  const client = await FlagsClient.connect({ urls, fetch: network.fetch })
+  client.track('purchase', user, 5n as never)
+  await client.close()
+  expect(network.received).toMatchObject([{ events: [{ value: 5 }] }])
+})
