@@ -55,6 +55,10 @@ test.each(['SIGTERM', 'SIGKILL'] as const)(
       node = await start(hours)
       expect(await percentages(node, hours, hours + 0.9, hours + 1.1, hours + 2.1)).toEqual([5, 5, 25, 100])
     }
+    const file = join(makeDirectory(), 'during-outage.json')
+    await run(node, 'export', '--at', new Date(Date.now() + 12 * hourMs).toISOString(), file)
+    expect(await run(node, 'import', file)).toMatchObject({ code: 0 })
+    expect(await percentages(node, 24)).toEqual([5])
   },
 )
 
@@ -144,4 +148,20 @@ test('a release stands still while all nodes are suspended', async () => {
   for (const node of nodes) process.kill(node.pid, 'SIGCONT')
   // The step is still ahead, and the release is running again.
   for (const node of nodes) await expect.poll(() => percentages(node, 0, 1)).toEqual([5, 100])
+})
+
+test('an edit that the first node back has missed does not bring back the old dates', async () => {
+  const cluster = uniqueCluster()
+  const [startA, startB, startC] = [createMachine(cluster), createMachine(cluster), createMachine(cluster)]
+  const a = await startA(0)
+  const [b, c] = await Promise.all([startB(0, a), startC(0, a)])
+  await release(a)
+  await convergence([a, b, c])
+  await a.end('SIGTERM')
+  expect(await run(b, 'rule', 'add', 'f', '--if', 'email endsWith @x.com', '--serve', 'on')).toMatchObject({ code: 0 })
+  await Promise.all([b.end('SIGTERM'), c.end('SIGTERM')])
+  const first = await startA(24)
+  await convergence([first, ...(await Promise.all([startB(24, first), startC(24, first)]))])
+  expect((await ask(first, 'GET', '/flags/f'))?.body.rules).toHaveLength(1)
+  await expect.poll(() => percentages(first, 24, 24.9, 25.1)).toEqual([5, 5, 25])
 })

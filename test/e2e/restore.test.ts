@@ -242,6 +242,7 @@ test.each(['this version', '0.5.0'])('a restored release from %s continues at th
     })
     expect(await readRollout(original)).not.toHaveProperty('release')
   }
+  const version = String((await ask(original, 'GET', '/flags/f0'))?.body.version)
   await run(original, 'backup', file)
   await original.end('SIGKILL')
   const dayMs = 86_400_000
@@ -252,6 +253,8 @@ test.each(['this version', '0.5.0'])('a restored release from %s continues at th
   const afterRestore = { at: expect.toSatisfy((at: string) => Date.parse(at) > Date.now() + dayMs) }
   await expect.poll(() => readRollout(later)).toMatchObject({ weights, schedule: [afterRestore, afterRestore] })
   expect(await run(later, 'restore-backup', file), 'a retry').toMatchObject({ code: 0 })
+  expect(await run(later, 'rollback', 'f0', version)).toMatchObject({ code: 0 })
+  expect(await readRollout(later)).toMatchObject({ weights, schedule: [afterRestore, afterRestore] })
 })
 
 test('a restore waits for a silent seed, which may have data', async () => {

@@ -8,7 +8,7 @@ import type { FlagChange } from './model/guard-stop.ts'
 import { holdForOutage, resumeAfterOutage } from './model/outage-changes.ts'
 
 export interface ReleaseRepairDeps {
-  readonly ruleset: Pick<Ruleset, 'flags' | 'namespaces'>
+  readonly ruleset: Pick<Ruleset, 'flags' | 'lastWrites' | 'namespaces'>
   readonly uptime: ClusterUptime
   readonly outOfReach: () => number
   readonly now: () => Now
@@ -53,11 +53,11 @@ export class ReleaseRepair implements OutageRepair {
     }
   }
 
-  /** A node that is not serving, such as an empty one, has no say. */
+  /** Says whether this node serves a person's edit of a release, or a later one. Null if it serves nothing yet. */
   answer(question: unknown): boolean | null | undefined {
-    if (!isObject(question) || !('hasRelease' in question)) return undefined
-    if (listClockReleases(this.#deps.ruleset).some((place) => identify(place) === question.hasRelease)) return true
-    return this.#deps.uptime.known.isServing ? false : null
+    if (!isObject(question) || !Array.isArray(question.servesEdit)) return undefined
+    const [namespace = '', key = '', environment = '', stamp = ''] = question.servesEdit.map(String)
+    return this.#deps.uptime.known.isServing ? this.#lastEdit(namespace, key, environment) >= stamp : null
   }
 
   /** Call it every few seconds. It saves the uptime after each step, so that a crash does not take the step back. */
@@ -79,16 +79,22 @@ export class ReleaseRepair implements OutageRepair {
     )
   }
 
+  /** Returns the pending releases whose last edit none of the serving peers has. The merge would pick this node's. */
   async #findUnshared(): Promise<ReadonlySet<string>> {
-    const ids = this.#listPending().map(identify)
-    const answers = await Promise.all(ids.map((id) => this.#deps.uptime.askRepairs({ hasRelease: id })))
-    const isUnshared = (all: readonly unknown[] = []) =>
-      all.includes(false) && all.every((one) => one === false || one === null)
-    return new Set(ids.filter((_, index) => isUnshared(answers[index])))
+    const checks = this.#listPending().map(async (place) => {
+      const name = [place.flag.namespace, place.flag.key, place.environment] as const
+      const answers = await this.#deps.uptime.askRepairs({ servesEdit: [...name, this.#lastEdit(...name)] })
+      return answers.includes(false) && !answers.includes(true) ? [identify(place)] : []
+    })
+    return new Set((await Promise.all(checks)).flat())
+  }
+
+  #lastEdit(namespace: string, key: string, environment: string): string {
+    const { targeting = '', follows = targeting } = this.#deps.ruleset.lastWrites(namespace, key, environment) ?? {}
+    return follows
   }
 }
 
-/** The planned dates stay the same while a release moves. */
-function identify({ flag, environment, release }: ClockRelease): string {
-  return JSON.stringify([flag.namespace, flag.key, environment, release.dates?.at(-1)])
+function identify({ flag, environment }: ClockRelease): string {
+  return JSON.stringify([flag.namespace, flag.key, environment])
 }

@@ -45,8 +45,8 @@ export function findServedUntil(
   const firstMs = Date.parse(first.at)
   // Handwritten dates apply as they are, but `release` gives its first step a whole interval.
   const startMs = release.everyMs && firstMs <= nowMs ? firstMs - release.everyMs : nowMs
+  const { undoes, returnsTo } = findIntent(options, after)
   if (served !== undefined) {
-    const { undoes, returnsTo } = findIntent(options, after)
     const share = (flag: FlagDefinition, atMs: number) =>
       percentageOf(weightsOf(settingsIn(flag, environment).targeting.fallthrough, atMs), release.variation)
     // If someone has reduced the share since, only an undo asks for the steps that the clock took back then.
@@ -55,5 +55,6 @@ export function findServedUntil(
   }
   // A copy of another environment joins its release.
   if (before && listFlagEnvironments(before).some((name) => findEnd(before, nowMs, name) === nowMs)) return nowMs
-  return startMs
+  // Restoring a backup moves the steps without an entry in the log.
+  return returnsTo ? Math.min(startMs, wallMsOf(returnsTo)) : startMs
 }
