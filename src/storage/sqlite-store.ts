@@ -1,8 +1,8 @@
 import { type FileHandle, open, rm } from 'node:fs/promises'
-import { setImmediate as nextTurn } from 'node:timers/promises'
 import type { MessagePort } from 'node:worker_threads'
 import { FlagsError } from '../base/errors.ts'
 import { commitStepsMax, diskBytesPerMsMin, diskStallMs, pendingStepsMax, registersAtOnceMax } from '../base/limits.ts'
+import { endStep } from '../base/pauses/yield-every.ts'
 import type { RegisterRecord } from '../crdt/register.ts'
 import type { RegisterStore, ReplicaNotes } from '../replica/ports.ts'
 import type { BackupOrigin, RestorePlan } from './backup.ts'
@@ -197,7 +197,7 @@ export class SqliteStore implements RegisterStore {
     const { records, notes } = waiting.work
     for (let at = 0; at < records.length; at += registersAtOnceMax) {
       this.#send({ type: 'coming', page: packRecords(records.slice(at, at + registersAtOnceMax)) })
-      await nextTurn()
+      await endStep()
     }
     this.#send({ type: 'commit', steps: [{ type: 'append', page: packRecords([]), notes }] })
   }

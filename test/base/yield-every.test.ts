@@ -37,7 +37,7 @@ test('generators take turns, so that one turn of the event loop has the slice of
 
 test.each([
   ['an idle event loop does not delay long work', 0, sliceMs, 1],
-  ['requests can catch up after each slice, but cannot starve long work', 1, sliceMs, 12],
+  ['requests can catch up after each slice, but cannot starve long work', 1, sliceMs, 28],
   ['work in short slices continues in every turn', 1, connectionsSliceMs, 1],
 ])('%s', async (_, requestsMs, turnMs, turnsPerSlice) => {
   let turn = 0
@@ -59,7 +59,7 @@ test.each([
 })
 
 test.each([
-  ['requests can catch up during a series of short jobs', 3, 0.2, 0.35],
+  ['requests can catch up during a series of short jobs', 3, 0.125, 0.25],
   ['jobs that take no longer than a turn of requests never wait', 1, 0.5, 0.5],
 ])('%s', async (_, jobMs, shareMin, shareMax) => {
   let [workedMs, isWorking] = [0, false]

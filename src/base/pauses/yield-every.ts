@@ -2,8 +2,8 @@ import { setImmediate } from 'node:timers/promises'
 import { catchUpMsMax, requestsSliceMs, sliceMs } from '../limits.ts'
 import type { Steps } from './steps.ts'
 
-/** Requests get up to this multiple of a slice's time to catch up, which leaves a quarter for long work. */
-const catchUpFactor = 3
+/** Requests get up to this multiple of a slice's time to catch up, which leaves about an eighth for long work. */
+const catchUpFactor = 7
 /** An idle iteration of the event loop takes a few microseconds. One that takes this long has handled several requests. */
 const busyIterationMs = 0.1
 
