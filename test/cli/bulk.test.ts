@@ -49,7 +49,7 @@ test('a new environment starts with all flags off or like another one, and setti
   const enabledIn = async (name: string) => JSON.parse((await run('get', 'a', '-e', name, '--json')).out).enabled
   expect([await enabledIn('staging'), await enabledIn('qa')]).toEqual([false, true])
   expect((await run('copy', 'a', '-e', 'qa', '--to', 'staging')).out).toMatch(
-    /^Copied a from qa to staging\.\nwarning: .* although admin turned it off in staging .*\nqa: .*\nstaging: On for everyone\n$/,
+    /^Copied a from qa to staging\.\nwarning: .* even though admin turned it off in staging .*\nqa: .*\nstaging: On for everyone\n$/,
   )
   expect(await enabledIn('staging')).toBe(true)
   expect(await run('copy', 'none', '--to', 'qa')).toMatchObject({

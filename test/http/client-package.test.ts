@@ -30,5 +30,5 @@ test('a client that cannot be packed is reported with the reason', async () => {
 })
 
 test('an installation without the client names no path and no checkout', async () => {
-  await expect(readClientPackage(checkout())).rejects.toThrow(/^This installation lacks the client\./)
+  await expect(readClientPackage(checkout())).rejects.toThrow(/^The client is missing from this installation\./)
 })

@@ -127,8 +127,8 @@ test('a clock is off by the word of half of the peers, and not by that of fewer'
     }
     return () => bench.write({ key: 'k', value: null })
   }
-  expect(off(2, 4)).toThrow(/differs from at least half/)
-  expect(off(3, 5)).toThrow(/differs from at least half/)
+  expect(off(2, 4)).toThrow(/disagrees with at least half/)
+  expect(off(3, 5)).toThrow(/disagrees with at least half/)
   expect(off(2, 5)).not.toThrow()
 })
 

@@ -300,8 +300,8 @@ test('a pausing guard keeps its evidence across steps, until the release is resu
 test('the plan and the result of a release name the switch-off that it ends', heavy, async () => {
   const { run } = await company()
   for (const line of [release, 'off pay -e production --reason incident']) await run(line)
-  expect((await run(`${release} --dry-run`)).err).toMatch(/although .* turned it off .*incident/)
-  expect((await run(release)).out).toMatch(/although .* turned it off .*incident/)
+  expect((await run(`${release} --dry-run`)).err).toMatch(/even though .* turned it off .*incident/)
+  expect((await run(release)).out).toMatch(/even though .* turned it off .*incident/)
 })
 
 test.each(['target pay ada', 'rule add pay --if {"attribute":"targetingKey","op":"in","values":["ada"]}'])(
