@@ -27,6 +27,7 @@ import { SimClock } from './sim-clock.ts'
 
 export interface NodeOptions {
   readonly logEntriesMax?: number
+  readonly logMs?: number
   /** True if the nodes have the collection `usage` in addition to the rules. */
   readonly hasUsage?: boolean
   /** Of the rules. Default: `lanProfile`. */

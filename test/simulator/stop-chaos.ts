@@ -19,7 +19,9 @@ const settlings = 3
  */
 export async function runStopChaos(seed: number, nodes: number, durationMs: number, releases?: Releases) {
   const replay = `npm run sim -- --stops --seed ${seed} --nodes ${nodes} --minutes ${durationMs / 60_000}`
-  const simulation = new Simulation({ seed, nodes, replay, node: { format: writeFormat(compression) } })
+  // A clock that jumps back writes log entries that have already expired. Nodes only agree on those after the hourly sweep.
+  const node = { format: writeFormat(compression), logMs: Number.POSITIVE_INFINITY }
+  const simulation = new Simulation({ seed, nodes, replay, node })
   const isEarlier = (node: SimNode) => seed % 2 === 1 && node.address === simulation.node(nodes - 1).address
   const switchOffs = new SwitchOffs(simulation, releases ?? { isEarlier })
   await switchOffs.begin()
