@@ -1,7 +1,7 @@
 import { once } from 'node:events'
 import { connect } from 'node:net'
 import { setImmediate } from 'node:timers/promises'
-import { expect, onTestFinished, test } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import type { NodeProcess } from '../../support/cluster/node-process.ts'
 import { heldAtRest, memoryReturns, type SmallNode, startSmallNode, watchNode } from './watch-node.ts'
 
@@ -224,6 +224,8 @@ const othersAnswered = 5
 
 interface TalkOptions {
   readonly pieceBytes?: number
+  /** How many responses to wait for before closing, unless the node closes first. */
+  readonly responses?: number
   /** True to leave it to the node to close the connection. */
   readonly stays?: boolean
   /** True to send the bytes after a first request was answered, when the node may read them without `node:http`. */
@@ -234,7 +236,7 @@ interface TalkOptions {
 async function talk(
   node: NodeProcess,
   bytes: string,
-  { pieceBytes = bytes.length, stays = false, isSecond = false }: TalkOptions = {},
+  { pieceBytes = bytes.length, responses = 0, stays = false, isSecond = false }: TalkOptions = {},
 ): Promise<string> {
   const socket = connect({ port: Number(new URL(node.url).port), host: '127.0.0.1', allowHalfOpen: true })
   onTestFinished(() => void socket.destroy())
@@ -258,12 +260,18 @@ async function talk(
     socket.write(all.subarray(at, at + pieceBytes))
     if (pieceBytes < all.length) await setImmediate()
   }
-  // Ends the input, so that the node closes a connection that it would keep open. It closes immediately and drops
-  // pending responses, so the loop first gives it time to respond.
+  const statuses = () => [...heard.matchAll(/HTTP\/1\.1 (\d{3}) /g)].map(([, status]) => status)
+  // The node drops pending responses once its input ends. Wait for the expected ones, then give any others a chance.
+  await vi.waitUntil(() => statuses().length >= responses || !socket.readable, { timeout: 60_000, interval: 2 })
   for (let i = 0; !stays && i < othersAnswered; i++) await (await fetch(`${node.url}/health/live`)).arrayBuffer()
   if (!stays) socket.end()
   await ended
-  return [...heard.matchAll(/HTTP\/1\.1 (\d{3}) /g)].map(([, status]) => status).join(' ')
+  return statuses().join(' ')
+}
+
+async function expectStatuses(node: NodeProcess, [what, bytes, statuses]: Row, options?: TalkOptions): Promise<void> {
+  const responses = statuses.match(/\d+/g)?.length ?? 0
+  expect([what, await talk(node, bytes, { ...options, responses })]).toEqual([what, statuses])
 }
 
 function startGuarded(): Promise<SmallNode> {
@@ -277,12 +285,12 @@ async function flagCount(node: NodeProcess): Promise<number> {
 
 test('ambiguous requests are rejected without any effect', async () => {
   const node = await startGuarded()
-  for (const [what, bytes, statuses] of smuggling) {
-    expect([what, await talk(node, bytes)]).toEqual([what, statuses])
-    expect([what, await talk(node, bytes, { pieceBytes: 7 })]).toEqual([what, statuses])
-    expect([what, await talk(node, bytes, { isSecond: true })]).toEqual([what, statuses])
-    expect([what, await talk(node, bytes, { isSecond: true, pieceBytes: 7 })]).toEqual([what, statuses])
-    expect([what, await flagCount(node)]).toEqual([what, 0])
+  for (const row of smuggling) {
+    await expectStatuses(node, row)
+    await expectStatuses(node, row, { pieceBytes: 7 })
+    await expectStatuses(node, row, { isSecond: true })
+    await expectStatuses(node, row, { isSecond: true, pieceBytes: 7 })
+    expect(await flagCount(node), row[0]).toBe(0)
   }
   // The same bytes are a valid request at the start of a connection.
   expect(await talk(node, smuggled.replace('Host: x', 'Host: x\r\nConnection: close'), { stays: true })).toBe('201')
@@ -292,9 +300,9 @@ test('each malformed request gets its status and does not affect the node', asyn
   const node = await startGuarded()
   const before = await heldAtRest(node)
   const watch = await watchNode(node)
-  for (const [what, bytes, statuses] of broken) {
-    expect([what, await talk(node, bytes)]).toEqual([what, statuses])
-    expect([what, await talk(node, bytes, { isSecond: true })]).toEqual([what, statuses])
+  for (const row of broken) {
+    await expectStatuses(node, row)
+    await expectStatuses(node, row, { isSecond: true })
   }
   await watch.stop()
   expect(await flagCount(node)).toBe(0)
@@ -305,9 +313,9 @@ test('each malformed request gets its status and does not affect the node', asyn
 
 test('pipelined requests are answered in order, up to the first invalid one', async () => {
   const node = await startGuarded()
-  for (const [what, bytes, statuses] of sound) {
-    expect([what, await talk(node, bytes)]).toEqual([what, statuses])
-    expect([what, await talk(node, bytes, { isSecond: true })]).toEqual([what, statuses])
+  for (const row of sound) {
+    await expectStatuses(node, row)
+    await expectStatuses(node, row, { isSecond: true })
   }
   expect(await flagCount(node)).toBe(0)
   // The node reports the completed request even if the next one is invalid.
