@@ -22,3 +22,17 @@ export function* mapInSteps<Item, Result>(
   }
   return results
 }
+
+/** Sorting this many strings takes about a millisecond. */
+const stringsPerStep = 2_048
+
+/** Like `toSorted`, as a merge sort that can pause. */
+export function* sortInSteps(strings: readonly string[]): Steps<string[]> {
+  if (strings.length <= stringsPerStep) return strings.toSorted()
+  const middle = strings.length >> 1
+  const left = yield* sortInSteps(strings.slice(0, middle))
+  const right = yield* sortInSteps(strings.slice(middle))
+  yield
+  // V8's Timsort recognizes the two sorted runs, and merges them in linear time.
+  return left.concat(right).sort()
+}

@@ -3,7 +3,7 @@ import { partsOf, pathIn, placeOf } from '../../authoring/edits/parts.ts'
 import { withSalt } from '../../authoring/edits/renamed.ts'
 import { describeFinishedPlan, keepProgress, withoutProgress } from '../../authoring/releases/progress.ts'
 import { isObject } from '../../base/is-object.ts'
-import type { Steps } from '../../base/pauses/steps.ts'
+import { type Steps, sortInSteps } from '../../base/pauses/steps.ts'
 import { defaultEnvironment } from '../../evaluation/model/effective-settings.ts'
 import type { FlagDefinition, Rollout, SegmentDefinition } from '../../evaluation/model/model.ts'
 import { sameJson } from '../../evaluation/model/values/same-json.ts'
@@ -36,11 +36,14 @@ const defaults: Readonly<Record<string, unknown>> = {
 /** Returns the base that applying this definition leaves. */
 export function* createBase({ body, definition }: FileEntry<Definition>, hasher: Hasher): Steps<Base> {
   const applied = yield* listComparable(definition)
-  return new Map(
-    listSettings(body)
-      .entries()
-      .map(([path, value]) => [path, [hasher.hash(value), hasher.hash(applied.get(path))]]),
-  )
+  const base = new Map<string, readonly [string, string]>()
+  for (const [path, value] of listSettings(body)) {
+    const written = hasher.hash(value)
+    // Hashing a long list of users takes a whole step.
+    if (Array.isArray(value)) yield
+    base.set(path, [written, hasher.hash(applied.get(path))])
+  }
+  return base
 }
 
 export function hasFileChanged(path: string, before: Base, after: Base): boolean {
@@ -133,12 +136,7 @@ function* listComparable(definition: Definition): Steps<ReadonlyMap<string, unkn
     if (isEmpty && !hidesInherited) settings.delete(path)
     else if (name === 'fallthrough' && findRollout(value))
       settings.set(path, { rollout: withoutProgress(findRollout(value) as Rollout) })
-    else if (name === 'included' || name === 'excluded') {
-      // Sorting 50,000 users takes about 20 ms, so it gets a step of its own.
-      yield
-      settings.set(path, (value as string[]).toSorted())
-      yield
-    }
+    else if (name === 'included' || name === 'excluded') settings.set(path, yield* sortInSteps(value as string[]))
   }
   return settings
 }
