@@ -1,4 +1,5 @@
 import { isUtf8 } from 'node:buffer'
+import { setImmediate } from 'node:timers/promises'
 import type { FastifyRequest, onSendHookHandler } from 'fastify'
 import type { Warning } from '../../authoring/warnings/warning.ts'
 import { FlagsError } from '../../base/errors.ts'
@@ -38,7 +39,10 @@ export function acceptJson(app: App, budget: SharedQuota): void {
       const warn = warningCollectorOf(request)
       if (error) done(error)
       else if (warn && bytes && bytes.length > bodyBytesMax)
-        yieldEvery(parseLargeDefinition(bytes, warn)).then((value) => done(null, value), done)
+        // Joining the chunks has already used up this iteration of the event loop.
+        setImmediate()
+          .then(() => yieldEvery(parseLargeDefinition(bytes, warn)))
+          .then((value) => done(null, value), done)
       else attempt(() => (bytes?.length ? parseJson(bytes, warn) : undefined), done)
     })
   })
@@ -135,7 +139,6 @@ function* parseLargeDefinition(bytes: Buffer, warn: Warn): Steps<unknown> {
     const value = parseDefinition(piece, giveUp)
     return findIllFormed(value, jsonDepthMax - depth) ? giveUp() : value
   }
-  yield
   try {
     return yield* parseInSteps(textOf(bytes), { parse, characters: pieceCharacters })
   } catch {
