@@ -142,12 +142,12 @@ export const shapes: Readonly<Record<string, Shape>> = {
   plainFeatures: { ...plain(5, [1.3, 'plain5']), label: '5 plain percentages from `/features`', request: features },
   plainUnleash: {
     ...plain(5, [1.3, 'plain5']),
-    label: '5 plain percentages for an app of Unleash',
+    label: '5 plain percentages for an Unleash frontend SDK',
     request: fromUnleash,
   },
   plainLaunchDarkly: {
     ...plain(5, [1.3, 'plain5']),
-    label: '5 plain percentages for an app of LaunchDarkly',
+    label: '5 plain percentages for a LaunchDarkly client-side SDK',
     request: fromLaunchDarkly,
   },
   bareAll: { label: '350 flags from bare `node:http`', server: 'http', request: all },
@@ -187,7 +187,7 @@ export const shapes: Readonly<Record<string, Shape>> = {
     goal: [1.2, 'confirmed'],
   },
   unleash: {
-    label: '350 flags for an app of Unleash',
+    label: '350 flags for an Unleash frontend SDK',
     key: { browser: true },
     request: fromUnleash,
     goal: [1.3, 'all'],
@@ -200,7 +200,7 @@ export const shapes: Readonly<Record<string, Shape>> = {
     goal: [1.2, 'unleash'],
   },
   launchdarkly: {
-    label: '350 flags for an app of LaunchDarkly',
+    label: '350 flags for a LaunchDarkly client-side SDK',
     key: { browser: true },
     request: fromLaunchDarkly,
     goal: [1.3, 'all'],

@@ -11,7 +11,7 @@ export function sizingTable(): string {
     ...rows.map(({ flags, storedMb, clients, memoryMb, cores, peakMb, changeMs, full, ...row }) => [
       count(flags),
       megabytes(storedMb),
-      'isNative' in row ? `${clients} of TypeScript` : `${clients} of each kind`,
+      'isNative' in row ? `${clients} TypeScript` : `${clients} of each kind`,
       megabytes(memoryMb),
       count(cores),
       megabytes(peakMb),
@@ -33,18 +33,18 @@ const sizes = {
 
 const actions = {
   'change, typescript': 'A change for TypeScript clients',
-  'change, launchdarkly': 'For SDKs of LaunchDarkly',
-  'change, unleash': 'For SDKs of Unleash',
-  'change, flagd': 'For providers of flagd',
+  'change, launchdarkly': 'For LaunchDarkly SDKs',
+  'change, unleash': 'For Unleash SDKs',
+  'change, flagd': 'For flagd providers',
   'change, all scopes': 'With an SDK in each namespace and environment',
-  'poll, ofrep': 'A poll of OFREP after a change in another environment',
+  'poll, ofrep': 'An OFREP poll after a change in another environment',
   'one more user': 'One more user in a list',
   'first scrape': 'The first scrape',
-  'past export': 'An export of the state before the history',
-  'search of the log': 'A search of the audit log',
-  'inheriting environment': 'A new environment that inherits',
+  'past export': 'Exporting the oldest state',
+  'search of the log': 'Searching the audit log',
+  'inheriting environment': 'A new inheriting environment',
   'new environment': 'A new environment in which flags start off',
-  'all flags off': 'A switch-off of all flags in one environment',
+  'all flags off': 'Turning off all flags in one environment',
 } satisfies Partial<Record<keyof typeof companies.usual.actions, string>>
 
 const all = Object.keys(sizes).map((size) => companies[size as keyof typeof sizes])
@@ -66,7 +66,7 @@ export function growthTables(): string {
   const whole = (value: number) => count(Math.round(value))
   return [
     costTable('CPU time in ms', 'cpuMs', whole),
-    costTable('Longest turn in ms', 'turnMs', whole),
+    costTable('Longest event loop block in ms', 'turnMs', whole),
     costTable('KB per client', 'bytes', kilobytes),
     tableOf([
       ['Memory in MB', ...Object.values(sizes)],

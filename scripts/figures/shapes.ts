@@ -9,7 +9,6 @@ interface ShapeResult {
   readonly bytes: number
   readonly times?: number
   readonly of?: string
-  readonly ofRevision?: number
 }
 
 const results: Readonly<Record<string, ShapeResult>> = shapes.results
@@ -27,12 +26,11 @@ export function sizesTable(): string {
 /** Lists the cost of all requests, with the ratios that guide tuning. */
 export function shapesTable(): string {
   return tableOf([
-    ['Request', 'CPU time', 'Bytes', `Times that of ${shapes.revision}`, 'Times', 'Compared with'],
-    ...Object.values(results).map(({ label, us, mainUs, threads, bytes, times, of = '', ofRevision }) => [
+    ['Request', 'CPU time', 'Bytes', 'Ratio', 'Compared with'],
+    ...Object.values(results).map(({ label, us, mainUs, threads, bytes, times, of = '' }) => [
       label,
       threads > 1 ? `${us} us (main thread: ${mainUs})` : `${us} us`,
       count(bytes),
-      ofRevision?.toFixed(2) ?? '',
       times?.toFixed(2) ?? '',
       results[of]?.label ?? '',
     ]),

@@ -3,9 +3,9 @@ import type { FastifyReply, FastifyRequest } from 'fastify'
 import type { App } from './types.ts'
 
 /**
- * Lets a node start with a few frequent routes. The first request for another route creates the complete API, which
- * then answers all requests. Most nodes of a mesh never need it: they save a third of the processor time of a start and
- * 12 MB (docs/decisions/048).
+ * Lets a node start with only its most common routes, and builds the complete API when another route is first
+ * requested. Most nodes in a cluster never get such a request, so they save a third of their startup CPU time and 12 MB
+ * (decision 48).
  */
 export class LazyRoutes {
   readonly #create: () => Promise<App>

@@ -22,7 +22,7 @@ declare module 'fastify' {
   interface FastifyRequest {
     /** The authenticated caller, or null if the node is open. */
     caller: Caller | null
-    /** Wall clock at which the key, session or token of the caller expires. Infinity on an open node. */
+    /** When the caller's key, session or token expires, by the wall clock. Infinity on an open node. */
     accessEndsMs: number
     /** The data that the caller may see. Filters all answers. */
     readonly permissions: Permissions
@@ -32,10 +32,10 @@ declare module 'fastify' {
 }
 
 /**
- * Accepts or rejects callers. Each route declares in `config.access` the required permission and what it shows; the
- * node does not start with a route that lacks either. If keys are in force, a hook checks key, rate, role, view and
- * scope before the node parses anything but the URL. Without `callers` the node is open, and only warns about the keys
- * that it ignores. `beforeRejecting` can throw a temporary error instead of that for an unknown key.
+ * Authenticates and authorizes requests. Every route must declare its required permission and what it reveals in
+ * `config.access`, or the node refuses to start. The hook runs before the body is read, so a rejected request is cheap.
+ * Without `callers`, the node is open and just warns that it ignores keys. `beforeRejecting` can replace the error for
+ * an unknown key with a retryable one, because a starting node may not have received the key yet.
  */
 export function guard(
   app: App,
