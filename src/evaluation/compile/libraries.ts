@@ -1,6 +1,5 @@
 import type { sha256 } from '@noble/hashes/sha2.js'
 import type ipaddr from 'ipaddr.js'
-import type { RE2JS } from 're2js'
 import type SemVer from 'semver/classes/semver.js'
 import type parseSemver from 'semver/functions/parse.js'
 import type {
@@ -15,6 +14,7 @@ import type {
 } from '../model/model.ts'
 import { conditionsOf } from '../model/walk-conditions.ts'
 import { type Buckets, type Compile, CompileError } from './compilation.ts'
+import type { PatternPool } from './conditions/pattern-pool.ts'
 import type { jsonLogic } from './vendors/json-logic.ts'
 
 /**
@@ -22,7 +22,7 @@ import type { jsonLogic } from './vendors/json-logic.ts'
  * A client loads what its ruleset needs.
  */
 export interface Libraries {
-  readonly re2: Operators<'matches'> & { readonly RE2JS: typeof RE2JS }
+  readonly re2: Operators<'matches'> & { readonly patternPool: PatternPool }
   readonly semver: Operators<Extract<Operator, `semver${string}`>> & {
     readonly parse: typeof parseSemver
     readonly toSemver: (value: unknown) => SemVer | undefined

@@ -74,7 +74,7 @@ export function createKeyPatterns(catalog: Pick<Catalog, 'log' | 'policies' | 'r
 /** Returns undefined for an invalid pattern. */
 function compiled(pattern: string) {
   try {
-    return library('re2').RE2JS.compile(pattern)
+    return library('re2').patternPool.compile(pattern, false)
   } catch {
     return undefined
   }

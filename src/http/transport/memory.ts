@@ -5,6 +5,7 @@ import {
   bulkFrameBytesMax,
   documentsKeptBytesMax,
   framesBytesMax,
+  patternsBytesMax,
   responsesBytesMax,
 } from '../../base/limits.ts'
 
@@ -43,6 +44,8 @@ export interface MemoryLimits {
   readonly frames: number
   /** Bytes of cached rulesets and exports. */
   readonly documents: number
+  /** Bytes of compiled regular expressions in each thread. */
+  readonly patterns: number
   /** Flags per format of another server that stay translated for clients that poll. Each takes about 1 KB. */
   readonly translatedFlags: number
 }
@@ -59,6 +62,7 @@ export function computeLimits(bytes: number): MemoryLimits {
     answers: Math.min(responsesBytesMax, Math.floor(bytes / 8)),
     frames: Math.max(4 * bulkFrameBytesMax, Math.min(framesBytesMax, Math.floor(bytes / 8))),
     documents: Math.min(documentsKeptBytesMax, Math.floor(bytes / 32)),
+    patterns: Math.min(patternsBytesMax, Math.floor(bytes / 16)),
     translatedFlags: Math.floor(Math.min(bytes, 2 * normalBytes) / 32 / 1024),
   }
 }
@@ -75,7 +79,12 @@ export function roomForRuleset(): number {
 
 function freeBytes(heapShare: number): number {
   const { heap_size_limit: heapMax, used_heap_size: heap } = getHeapStatistics()
-  return Math.min(memoryBytes() - process.memoryUsage.rss(), freemem(), heapShare * heapMax - heap)
+  return Math.min(roomForProcess(), heapShare * heapMax - heap)
+}
+
+/** Returns by how many bytes the whole process can grow. */
+export function roomForProcess(): number {
+  return Math.min(memoryBytes() - process.memoryUsage.rss(), freemem())
 }
 
 /** Returns the memory that a node without workers needs for a ruleset. */

@@ -1,12 +1,12 @@
-import { RE2JS } from 're2js'
 import type { Json, Operator } from '../../model/model.ts'
 import { type Compare, type Compile, CompileError } from '../compilation.ts'
 import { any, ofTexts } from './comparisons.ts'
 import { texts } from './operands.ts'
 import { some } from './operators.ts'
+import { type Pattern, patternPool } from './pattern-pool.ts'
 import { patternSteps } from './steps.ts'
 
-export { RE2JS }
+export { patternPool }
 
 /** Operators for regular expressions. */
 export const operators = {
@@ -21,10 +21,10 @@ function matching(values: readonly Json[], caseInsensitive: boolean): Compare {
   )
 }
 
-function patterns(values: readonly Json[], caseInsensitive: boolean): RE2JS[] {
+function patterns(values: readonly Json[], caseInsensitive: boolean): Pattern[] {
   return texts(values).map((source, index) => {
     try {
-      return RE2JS.compile(source, caseInsensitive ? RE2JS.CASE_INSENSITIVE : 0)
+      return patternPool.compile(source, caseInsensitive)
     } catch (error) {
       throw new CompileError(`is not a valid RE2 pattern: ${(error as Error).message}`, `.values[${index}]`)
     }

@@ -1,9 +1,9 @@
 import type ipaddr from 'ipaddr.js'
-import type { RE2JS } from 're2js'
 import type SemVer from 'semver/classes/semver.js'
 import type { Json, UnleashOperator } from '../../model/model.ts'
 import { parseLooseDate } from '../../model/values/loose-date.ts'
 import type { Compare, Compile } from '../compilation.ts'
+import type { Pattern } from '../conditions/pattern-pool.ts'
 import { library } from '../libraries.ts'
 
 /**
@@ -109,10 +109,10 @@ function regex([source]: readonly Json[], caseInsensitive: boolean): Compare {
   }
 }
 
-export function compilePattern(source: string, caseInsensitive: boolean): RE2JS | undefined {
-  const { RE2JS: re2 } = library('re2')
+export function compilePattern(source: string, caseInsensitive: boolean): Pattern | undefined {
+  const { patternPool } = library('re2')
   try {
-    return re2.compile(source, caseInsensitive ? re2.CASE_INSENSITIVE : 0)
+    return patternPool.compile(source, caseInsensitive)
   } catch {
     return undefined
   }
