@@ -10,7 +10,7 @@ export interface Budgets {
   readonly frames: SharedQuota
   /** Bytes of frames from other nodes. */
   readonly strangers: SharedQuota
-  /** Bytes of large responses that clients have not read yet. */
+  /** Bytes of large responses that are being built, or that clients have not read yet. */
   readonly answers: SharedQuota
   /** Rulesets and exports that are being created. */
   readonly documents: SharedQuota

@@ -34,6 +34,7 @@ import {
   readFlagKey,
   reportMissingFlag,
 } from '../../evaluation/native-evaluation.ts'
+import { ResultList } from '../../evaluation/result-list.ts'
 import { pastWarning, scopeWarning } from '../../evaluation/warnings.ts'
 import { WorkBudget } from '../../evaluation/work-budget.ts'
 import * as examples from '../../openapi/examples.ts'
@@ -156,10 +157,11 @@ export function batchRoute(app: App, services: ClientServices): void {
       const work = new WorkBudget(sent)
       const items = await work.run(readItems(request, services, sent.body.requests))
       const headers = evaluationHeaders(services.catalog.root(), queryWarnings(request, services))
-      const results = await (at === undefined
-        ? work.run(evaluateItems(request, services, items, work))
-        : evaluatePastItems(request, services, items, work))
-      return sendToClient(reply, { json: `{"results":[${results.join()}]}`, headers })
+      using results = new ResultList(services.budgets.answers, sent)
+      await (at === undefined
+        ? work.run(evaluateItems(request, services, items, work, results))
+        : evaluatePastItems(request, services, items, work, results))
+      return sendToClient(reply, { json: results.finish(), headers })
     },
   })
 }
@@ -188,7 +190,8 @@ function* evaluateItems(
   deps: ClientDeps,
   items: readonly Item[],
   work: WorkBudget,
-): Steps<string[]> {
+  results: ResultList,
+): Steps {
   const { explain } = request.query
   const asked = toEvaluationRequest(request, {})
   // In one step, so that all results belong to one version.
@@ -208,12 +211,10 @@ function* evaluateItems(
     }
   }
 
-  const results: string[] = []
   for (const [index, item] of items.entries()) {
-    results.push(textOf(evaluate(item, flags[index]), work))
+    results.add(textOf(evaluate(item, flags[index]), work))
     yield
   }
-  return results
 }
 
 /** Pauses while it reads the audit log for each item. */
@@ -222,7 +223,8 @@ async function evaluatePastItems(
   services: ClientServices,
   items: readonly Item[],
   work: WorkBudget,
-): Promise<string[]> {
+  results: ResultList,
+): Promise<void> {
   const { explain, at: nowMs = 0 } = request.query
 
   async function evaluate(item: Item): Promise<NativeResponse> {
@@ -232,12 +234,10 @@ async function evaluatePastItems(
     return nativeResponse(flag, item, readContext(item), { explain, nowMs })
   }
 
-  const results: string[] = []
   for (const item of items) {
     work.checkConnection()
-    results.push(textOf(await evaluate(item).catch(toProblem), work))
+    results.add(textOf(await evaluate(item).catch(toProblem), work))
   }
-  return results
 }
 
 function findFlag(

@@ -9,8 +9,10 @@ import { brokenBy } from '../../../catalog/model/broken-dependents.ts'
 import type { EvaluationContext } from '../../../evaluation/model/model.ts'
 import { flagDocumentSchema, flagKeySchema } from '../../../evaluation/model/schema.ts'
 import { explaining } from '../../access/access.ts'
+import { sendToClient } from '../../evaluation/client-route.ts'
 import { checkContext } from '../../evaluation/context.ts'
 import { evaluateToResponse, type NativeResponse, withDefault } from '../../evaluation/native-evaluation.ts'
+import { ResultList } from '../../evaluation/result-list.ts'
 import { warnOfEnvironment } from '../../evaluation/warnings.ts'
 import { WorkBudget } from '../../evaluation/work-budget.ts'
 import * as examples from '../../openapi/examples.ts'
@@ -19,7 +21,6 @@ import { context, scopeQuery } from '../../schemas.ts'
 import type { RouteServices } from '../../services.ts'
 import type { App } from '../../types.ts'
 import { describeCaller } from '../../writes/queue-writes.ts'
-import { sendJson } from '../../writes/writing.ts'
 
 const contexts = z.array(context).max(batchRequestsMax, `must be at most ${batchRequestsMax}`)
 const patched = {
@@ -36,10 +37,10 @@ const whatIfBody = z
     message: 'must have either flag, or key and patch',
   })
 
-type WhatIfDeps = Pick<RouteServices, 'catalog' | 'meter' | 'warningCollector'>
+type WhatIfDeps = Pick<RouteServices, 'budgets' | 'catalog' | 'meter' | 'warningCollector'>
 
 /** Adds `POST /whatif`, which finds the contexts for which a draft changes the result. */
-export function whatIfRoute(app: App, { catalog, meter, warningCollector }: WhatIfDeps): void {
+export function whatIfRoute(app: App, { budgets, catalog, meter, warningCollector }: WhatIfDeps): void {
   const { ruleset } = catalog
 
   app.route({
@@ -83,7 +84,7 @@ export function whatIfRoute(app: App, { catalog, meter, warningCollector }: What
       }
 
       const work = new WorkBudget(request)
-      const results: string[] = []
+      using results = new ResultList(budgets.answers, request)
       let changed = 0
       function* compareContexts(): Steps {
         for (const given of request.body.contexts) {
@@ -95,7 +96,7 @@ export function whatIfRoute(app: App, { catalog, meter, warningCollector }: What
           if (changes) changed++
           const result = JSON.stringify({ context, before, after, changes })
           work.spendBytes(result.length)
-          results.push(result)
+          results.add(result)
           yield
         }
       }
@@ -112,14 +113,14 @@ export function whatIfRoute(app: App, { catalog, meter, warningCollector }: What
           () => known,
         ),
       ]
-      const rest = JSON.stringify({
+      const json = results.finish({
         key: definition.key,
         changed,
         fault: issueText(draft.fault, faults),
         ...(warnings.length > 0 && { warnings }),
         ...(approvals.length > 0 && { approvals }),
       })
-      return sendJson(reply, `${rest.slice(0, -1)},"results":[${results.join()}]}`)
+      return sendToClient(reply, { json, headers: {} })
     },
   })
 }
