@@ -1,6 +1,5 @@
 import { FlagsError } from '../../base/errors.ts'
 import type { RegisterChange } from '../../base/register.ts'
-import { parseRegisterKey } from '../../base/register-keys.ts'
 import type { Ruleset } from '../../evaluation/ruleset/ruleset.ts'
 import type { Collection } from '../../replica/ports.ts'
 import type { DurableWrites } from './durable-writes.ts'
@@ -10,6 +9,8 @@ import type { DurableWrites } from './durable-writes.ts'
  * full ruleset stays editable.
  */
 const shareForNew = 0.9
+/** All flag and segment registers except switches. Parsing every key of a large import would block much longer. */
+const countedKey = /^(?:segment\||flag\|[^|]+\|[^|]+\|(?!switch\|))/
 
 export interface QuotaOptions {
   readonly ruleset: Pick<Ruleset, 'bytes'>
@@ -71,8 +72,7 @@ function quotaError(options: QuotaOptions, changes: readonly RegisterChange[]): 
   let more = 0
   let hasNew = false
   for (const { key, value } of changes) {
-    const name = parseRegisterKey(key)
-    if (!name || (name.kind === 'flag' && name.part === 'switch')) continue
+    if (!countedKey.test(key)) continue
     const stored = collection.get(key)?.value ?? null
     more += (value?.length ?? 0) - (stored?.length ?? 0)
     if (value && !stored) hasNew = true
