@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { environmentsMax, keyCharactersMax, measuredEventsMax } from '../../base/limits.ts'
+import { environmentsMax, issuesSentMax, keyCharactersMax, measuredEventsMax } from '../../base/limits.ts'
 import type { PropertyWith } from './flag-properties.ts'
 import type { Condition, Json, Operator } from './model.ts'
 import { bucketsCount, rolloutAlgorithms, weekdays } from './names.ts'
@@ -307,10 +307,15 @@ const switchShape = {
     .optional(),
 } satisfies RegisterShape<'switch'>
 
+/** Drops excess issues early. Wording them for 50,000 numeric IDs would block the node for half a second. */
+const usersSchema = z
+  .array(z.string())
+  .superRefine((_, { issues }) => void issues.splice(issuesSentMax), { when: () => true })
+
 const segmentShape = {
   description: descriptionSchema.optional(),
-  included: z.array(z.string()).optional(),
-  excluded: z.array(z.string()).optional(),
+  included: usersSchema.optional(),
+  excluded: usersSchema.optional(),
   if: conditionSchema.optional(),
 }
 

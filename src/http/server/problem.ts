@@ -1,4 +1,5 @@
 import { type ErrorCode, errorCatalogue, FlagsError, type InputIssue, type Progress } from '../../base/errors.ts'
+import { issuesSentMax } from '../../base/limits.ts'
 
 /** An error in the format of RFC 9457 (problem details), with a stable `code`. */
 export interface Problem {
@@ -33,7 +34,7 @@ export function problemOf(
     code: error.code,
     ...(error.flagKey && { flagKey: error.flagKey }),
     ...(error.faults.length > 0 && {
-      errors: error.faults.map(({ path, message, cause }) => ({ path, message, cause })),
+      errors: error.faults.slice(0, issuesSentMax).map(({ path, message, cause }) => ({ path, message, cause })),
     }),
     ...(error.progress && { progress: error.progress }),
     ...(requestId !== undefined && { requestId }),

@@ -134,7 +134,7 @@ export function accountWith(budget: SharedQuota, holder: string) {
     add({ length }: { readonly length: number }): void {
       // The client has left, so nothing would release further bytes.
       if (isClosed) throw new FlagsError('MALFORMED', endedEarly)
-      if (!budget.take(holder, length)) throw tooManyBodies(holder)
+      if (!budget.take(holder, length)) throw budget.used === held ? tooLittleMemory(held) : tooManyBodies(holder)
       held += length
     },
     close(): void {
@@ -147,5 +147,10 @@ export function accountWith(budget: SharedQuota, holder: string) {
 
 function tooManyBodies(holder: string): FlagsError {
   const message = `Request memory is full for this node or for the caller ${holder}. Send less per request, or use another node.`
+  return new FlagsError('OVERLOADED', message, { retryAfterSeconds: 1 })
+}
+
+function tooLittleMemory(fittingBytes: number): FlagsError {
+  const message = `This node only has enough free memory for a request of about ${(fittingBytes / 1e6).toFixed(1)} MB. Nothing was stored. Split the request, or give the node more memory.`
   return new FlagsError('OVERLOADED', message, { retryAfterSeconds: 1 })
 }

@@ -1,5 +1,6 @@
 import type { z } from 'zod'
 import type { InputIssue } from '../../../base/errors.ts'
+import { issuesSentMax } from '../../../base/limits.ts'
 import { areSimilar } from './similar-names.ts'
 import { joinPath, pathText } from './well-formed.ts'
 
@@ -28,7 +29,7 @@ function flatten(issue: Issue, prefix: readonly PropertyKey[]): InputIssue[] {
   if (issue.code === 'unrecognized_keys') {
     const isNamed = issue.message.startsWith(knownMark) && issue.keys.length <= suggestionsMax
     const known = isNamed ? issue.message.slice(knownMark.length).split(' ') : []
-    return issue.keys.map((key) => ({
+    return issue.keys.slice(0, issuesSentMax).map((key) => ({
       path: joinPath(pathText(path), key),
       message: `is not a known property${suggestion(key, known)}`,
     }))
