@@ -29,6 +29,7 @@ import type { EventSink, NodeView } from './ports.ts'
 import type { PageHeaders } from './server/allow-browsers.ts'
 import type { ErrorLog } from './server/error-log.ts'
 import type { FrameSender } from './server/read-frame.ts'
+import type { ReadQueues } from './server/read-queues.ts'
 import type { ResponseCache } from './server/response-cache.ts'
 import type { ChangeRounds } from './stream/change-rounds.ts'
 import type { Frames } from './stream/frames.ts'
@@ -171,4 +172,5 @@ export interface RouteServices extends NodeApi {
   readonly warningCollector: WarningCollector
   readonly documents: ResponseCache
   readonly budgets: Budgets
+  readonly reads: ReadQueues
 }

@@ -29,6 +29,7 @@ import { peerAgreement } from './peer-agreement.ts'
 import { mustUseOtherNode } from './reject-while-behind.ts'
 import { pageHeaders } from './server/allow-browsers.ts'
 import type { ErrorLog } from './server/error-log.ts'
+import { createReadQueues } from './server/read-queues.ts'
 import { createResponseCache } from './server/response-cache.ts'
 import type { NodeApi, RouteServices } from './services.ts'
 import { ChangeRounds } from './stream/change-rounds.ts'
@@ -113,6 +114,7 @@ export function createSharedDeps(
     outcomes,
     addresses: new ClientAddresses(settings.trustedProxies ?? [], isBehindWorkers(settings)),
     budgets,
+    reads: createReadQueues(),
     callers,
     changes,
     clients,

@@ -89,7 +89,10 @@ export interface ClientDeps extends Pick<RouteServices, 'peerHeaders' | 'streamT
 }
 
 /** What they can use in the main thread. */
-export type ClientServices = Pick<RouteServices, keyof ClientDeps | 'budgets' | 'freshness' | 'recent' | 'updates'>
+export type ClientServices = Pick<
+  RouteServices,
+  keyof ClientDeps | 'budgets' | 'freshness' | 'reads' | 'recent' | 'updates'
+>
 
 /** Registers the routes that fall under `app`'s prefix. */
 export function addClientRoutes(app: App, routes: readonly ClientRoute[], services: ClientServices): void {

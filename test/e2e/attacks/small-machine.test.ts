@@ -120,3 +120,15 @@ test('a segment with 50,000 numeric IDs gets a short error', async () => {
   const refused = await send('/segments', { key: 'customers', included: Array.from({ length: 50_000 }, (_, i) => i) })
   expect(await refused.json()).toMatchObject({ code: 'MALFORMED', errors: expect.objectContaining({ length: 1_000 }) })
 })
+
+test('concurrent reads of a long segment history take turns', async () => {
+  const { send, peakMb } = await startOnSmallMachine()
+  for (let upload = 0; upload < 5; upload++) {
+    const included = Array.from({ length: 50_000 }, () => crypto.randomUUID())
+    expect((await send('/import', { flags: [], segments: [{ key: 'customers', included }] })).status).toBe(200)
+  }
+
+  const responses = await Promise.all(Array.from({ length: 40 }, () => send('/segments/customers/history')))
+  expect(responses.map(({ status }) => status)).toEqual(Array(40).fill(200))
+  expect(peakMb()).toBeLessThan(400)
+})

@@ -2,10 +2,10 @@ import { Readable } from 'node:stream'
 import { z } from 'zod'
 import { pageEntriesMax } from '../../../base/limits.ts'
 import { nodeTime } from '../../../base/node-time.ts'
-import type { Catalog } from '../../../catalog/ports.ts'
 import type { Flag, Segment } from '../../../evaluation/model/model.ts'
 import { administeringAll, overviewing, readingAll } from '../../access/access.ts'
 import { instant, key, trueOrFalse } from '../../schemas.ts'
+import type { RouteServices } from '../../services.ts'
 import type { App } from '../../types.ts'
 import { readWholeEntry, summaryOf } from '../../views/log-entry-view.ts'
 import { type Period, withScheduledWithin } from '../../views/scheduled-history.ts'
@@ -36,7 +36,7 @@ const auditQuery = z.strictObject({
  * Adds `GET /audit`, which lists the changes on all nodes, newest first, `GET /audit/verify`, which detects modified
  * entries, and `GET /audit/export`, whose result stays verifiable.
  */
-export function auditRoutes(app: App, { catalog }: { catalog: Catalog }): void {
+export function auditRoutes(app: App, { catalog, reads }: Pick<RouteServices, 'catalog' | 'reads'>): void {
   const { log } = catalog
 
   app.route({
@@ -51,32 +51,33 @@ export function auditRoutes(app: App, { catalog }: { catalog: Catalog }): void {
       },
     },
     schema: { querystring: auditQuery },
-    async handler(request) {
-      const { namespace, from, to, conflict, ...query } = request.query
-      const { permissions } = request
-      // The filter would confirm the name of an author.
-      const asked = permissions.namespacesAsked(namespace)
-      const namespaces =
-        query.actor === undefined || permissions.authors
-          ? asked
-          : (asked ?? catalog.ruleset.namespaces()).filter((name) => permissions.within(name).authors)
-      if (namespaces?.length === 0) return { entries: [] }
-      const { entries, nextCursor } = await log.search({ ...query, permissions, namespaces, fromMs: from, toMs: to })
-      const isAsked = (one: Flag | Segment) =>
-        (namespaces?.includes(one.namespace) ?? true) && (query.key === undefined || query.key === one.key)
-      const shown = conflict
-        ? entries.filter((entry) => entry.conflict)
-        : // The changes of other actors are missing, so it is unknown how long a schedule applied.
-          query.actor !== undefined
-          ? entries
-          : await withScheduledWithin(catalog, entries, periodOf(request.query, nextCursor), isAsked)
-      const seen = shown.filter((entry) =>
-        permissions.seesEntry(entry, () => entry.after ?? log.definitionBefore(entry)),
-      )
-      const whole: object[] = []
-      for (const entry of seen) whole.push(await readWholeEntry(permissions, log, entry))
-      return { entries: whole, nextCursor }
-    },
+    handler: (request) =>
+      reads.history.run(async () => {
+        const { namespace, from, to, conflict, ...query } = request.query
+        const { permissions } = request
+        // The filter would confirm the name of an author.
+        const asked = permissions.namespacesAsked(namespace)
+        const namespaces =
+          query.actor === undefined || permissions.authors
+            ? asked
+            : (asked ?? catalog.ruleset.namespaces()).filter((name) => permissions.within(name).authors)
+        if (namespaces?.length === 0) return { entries: [] }
+        const { entries, nextCursor } = await log.search({ ...query, permissions, namespaces, fromMs: from, toMs: to })
+        const isAsked = (one: Flag | Segment) =>
+          (namespaces?.includes(one.namespace) ?? true) && (query.key === undefined || query.key === one.key)
+        const shown = conflict
+          ? entries.filter((entry) => entry.conflict)
+          : // The changes of other actors are missing, so it is unknown how long a schedule applied.
+            query.actor !== undefined
+            ? entries
+            : await withScheduledWithin(catalog, entries, periodOf(request.query, nextCursor), isAsked)
+        const seen = shown.filter((entry) =>
+          permissions.seesEntry(entry, () => entry.after ?? log.definitionBefore(entry)),
+        )
+        const whole: object[] = []
+        for (const entry of seen) whole.push(await readWholeEntry(permissions, log, entry))
+        return { entries: whole, nextCursor }
+      }, request),
   })
 
   app.route({
@@ -106,8 +107,11 @@ export function auditRoutes(app: App, { catalog }: { catalog: Catalog }): void {
         responses: { 200: 'verification' },
       },
     },
-    async handler() {
-      const { entries, from, to, broken, unreadable, refused, digest } = await log.verify()
+    async handler(request) {
+      const { entries, from, to, broken, unreadable, refused, digest } = await reads.history.run(
+        () => log.verify(),
+        request,
+      )
       const shown = broken.slice(0, pageEntriesMax).map((entry) => {
         return { ...summaryOf(entry), namespace: entry.namespace, kind: entry.kind, key: entry.key }
       })

@@ -11,6 +11,7 @@ import type { WarnOfWrite } from '../../../catalog/warnings/change-warnings.ts'
 import { readingShared, writing } from '../../access/access.ts'
 import { ifMatch, invalid, missing, stale } from '../../openapi/operation.ts'
 import { keyParams, namespace, reason, writeQuery } from '../../schemas.ts'
+import type { ReadQueue } from '../../server/read-queues.ts'
 import type { RouteServices } from '../../services.ts'
 import type { App } from '../../types.ts'
 import { readWholeEntry, summaryOf } from '../../views/log-entry-view.ts'
@@ -33,22 +34,32 @@ interface Resource {
 /** Adds `…/history` and `…/rollback` for flags and segments. */
 export function historyRoutes(
   app: App,
-  { catalog, warningCollector: { ofFlag, ofSegment } }: Pick<RouteServices, 'catalog' | 'warningCollector'>,
+  {
+    catalog,
+    reads,
+    warningCollector: { ofFlag, ofSegment },
+  }: Pick<RouteServices, 'catalog' | 'reads' | 'warningCollector'>,
 ): void {
-  historyRoutesOf(app, 'flag', { resources: catalog.flags, log: catalog.log, warn: ofFlag })
-  historyRoutesOf(app, 'segment', { resources: catalog.segments, log: catalog.log, warn: ofSegment })
+  historyRoutesOf(app, 'flag', { resources: catalog.flags, log: catalog.log, warn: ofFlag, queue: reads.flagHistory })
+  historyRoutesOf(app, 'segment', {
+    resources: catalog.segments,
+    log: catalog.log,
+    warn: ofSegment,
+    queue: reads.history,
+  })
 }
 
 interface HistoryDeps<T> {
   readonly resources: ResourceStore<T>
   readonly log: Catalog['log']
   readonly warn: WarnOfWrite<T>
+  readonly queue: ReadQueue
 }
 
 function historyRoutesOf<T extends Resource>(
   app: App,
   kind: 'flag' | 'segment',
-  { resources, log, warn }: HistoryDeps<T>,
+  { resources, log, warn, queue }: HistoryDeps<T>,
 ): void {
   const url = `/${kind}s/:key` as const
 
@@ -78,14 +89,15 @@ function historyRoutesOf<T extends Resource>(
       },
     },
     schema: { params: keyParams, querystring: historyQuery },
-    async handler(request) {
-      const { namespace, limit } = request.query
-      const written = await readVisible(request.permissions, namespace, request.params.key, limit)
-      const all = withScheduled(written, nodeTime.wallMs(), true).filter((entry) =>
-        request.permissions.seesEntry(entry, () => entry.after),
-      )
-      return { versions: all.slice(0, limit).map((entry) => summaryOf(request.permissions.entry(entry))) }
-    },
+    handler: (request) =>
+      queue.run(async () => {
+        const { namespace, limit } = request.query
+        const written = await readVisible(request.permissions, namespace, request.params.key, limit)
+        const all = withScheduled(written, nodeTime.wallMs(), true).filter((entry) =>
+          request.permissions.seesEntry(entry, () => entry.after),
+        )
+        return { versions: all.slice(0, limit).map((entry) => summaryOf(request.permissions.entry(entry))) }
+      }, request),
   })
 
   app.route({
@@ -101,13 +113,14 @@ function historyRoutesOf<T extends Resource>(
       },
     },
     schema: { params: keyParams.extend({ version: z.string() }), querystring: z.strictObject({ namespace }) },
-    async handler(request) {
-      const { key, version } = request.params
-      const history = await readVisible(request.permissions, request.query.namespace, key)
-      const entry = history.find((candidate) => candidate.version === version)
-      if (!entry) throw new FlagsError('NOT_FOUND', `The history of "${key}" has no version ${version}.`)
-      return readWholeEntry(request.permissions, log, entry)
-    },
+    handler: (request) =>
+      queue.run(async () => {
+        const { key, version } = request.params
+        const history = await readVisible(request.permissions, request.query.namespace, key)
+        const entry = history.find((candidate) => candidate.version === version)
+        if (!entry) throw new FlagsError('NOT_FOUND', `The history of "${key}" has no version ${version}.`)
+        return readWholeEntry(request.permissions, log, entry)
+      }, request),
   })
 
   historyWritesOf(app, kind, { resources, warn })

@@ -250,12 +250,12 @@ function findFlag(
 
 async function findPastFlag(
   { scope }: ClientRequest,
-  { catalog }: ClientServices,
+  { catalog, reads }: ClientServices,
   body: NativeRequest,
   atMs: number,
 ): Promise<CompiledFlag | undefined> {
   const key = readFlagKey(body)
-  const past = await catalog.rulesetAt({ namespace: scope.namespace, key, atMs })
+  const past = await reads.history.run(() => catalog.rulesetAt({ namespace: scope.namespace, key, atMs }))
   return past.find(scope.namespace, scope.environment, key)
 }
 

@@ -1,7 +1,5 @@
 import { flagNotFound } from '../../../base/errors.ts'
 import { nodeTime } from '../../../base/node-time.ts'
-import type { Catalog } from '../../../catalog/ports.ts'
-import type { EvaluationMeter } from '../../../counters/metering/evaluation-meter.ts'
 import { explaining } from '../../access/access.ts'
 import { scopeOf } from '../../access/scope.ts'
 import { addWarning } from '../../add-warning.ts'
@@ -11,6 +9,7 @@ import { pastWarning, warnOfEnvironment } from '../../evaluation/warnings.ts'
 import type { Query } from '../../query.ts'
 import { contextQuery, instant } from '../../schemas.ts'
 import { parsed } from '../../server/zod-validator.ts'
+import type { RouteServices } from '../../services.ts'
 import type { App } from '../../types.ts'
 
 interface AuditRequest {
@@ -19,7 +18,10 @@ interface AuditRequest {
 }
 
 /** Adds `GET /flags/:key/audit`, which explains the evaluation of a context. */
-export function explainRoute(app: App, { catalog, meter }: { catalog: Catalog; meter: EvaluationMeter }): void {
+export function explainRoute(
+  app: App,
+  { catalog, reads, meter }: Pick<RouteServices, 'catalog' | 'meter' | 'reads'>,
+): void {
   const { ruleset } = catalog
 
   app.route<AuditRequest>({
@@ -44,7 +46,10 @@ export function explainRoute(app: App, { catalog, meter }: { catalog: Catalog; m
       const { namespace, environment } = scope
       const { context, warning } = contextFromQuery(query)
       const atMs = at === undefined ? undefined : parsed(instant, at, 'query.at')
-      const rules = atMs === undefined ? ruleset : await catalog.rulesetAt({ namespace, key, atMs })
+      const rules =
+        atMs === undefined
+          ? ruleset
+          : await reads.history.run(() => catalog.rulesetAt({ namespace, key, atMs }), request)
       reply.header('flags-version', catalog.root())
       addWarning(reply, warning, pastWarning(catalog.log, atMs))
       const compiled = rules.find(namespace, environment, key)

@@ -13,6 +13,7 @@ import type { EnvironmentSettings, Flag } from '../../../evaluation/model/model.
 import { canonicalJson } from '../../../evaluation/model/values/canonical-json.ts'
 import { overviewing } from '../../access/access.ts'
 import { instant, key } from '../../schemas.ts'
+import type { RouteServices } from '../../services.ts'
 import type { App } from '../../types.ts'
 import { summaryOf } from '../../views/log-entry-view.ts'
 
@@ -40,7 +41,7 @@ const settings = [
 ] as const satisfies readonly (keyof EnvironmentSettings)[]
 
 /** Adds `/reports`: the differences between environments, and the recent changes in the whole mesh. */
-export function reportRoutes(app: App, { catalog }: { catalog: Catalog }): void {
+export function reportRoutes(app: App, { catalog, reads }: Pick<RouteServices, 'catalog' | 'reads'>): void {
   const { ruleset, log } = catalog
 
   app.route({
@@ -85,22 +86,23 @@ export function reportRoutes(app: App, { catalog }: { catalog: Catalog }): void 
       },
     },
     schema: { querystring: changesQuery },
-    async handler(request) {
-      const { since, namespace } = request.query
-      const entries = await entriesSince(log, request.permissions, { namespace, fromMs: since })
-      const byResource = Object.groupBy(entries.shown, ({ namespace, kind, key }) => `${namespace}|${kind}|${key}`)
-      const resources = Object.values(byResource).map((history) => latest(history as [LogEntry, ...LogEntry[]]))
-      return {
-        since: new Date(since).toISOString(),
-        changes: entries.shown.length,
-        truncated: entries.truncated || undefined,
-        by: countBy(entries.shown, ({ actor }) => actor.name),
-        nodes: countBy(entries.shown, ({ node }) => node),
-        resources,
-        // An alias from the first release.
-        things: resources,
-      }
-    },
+    handler: (request) =>
+      reads.history.run(async () => {
+        const { since, namespace } = request.query
+        const entries = await entriesSince(log, request.permissions, { namespace, fromMs: since })
+        const byResource = Object.groupBy(entries.shown, ({ namespace, kind, key }) => `${namespace}|${kind}|${key}`)
+        const resources = Object.values(byResource).map((history) => latest(history as [LogEntry, ...LogEntry[]]))
+        return {
+          since: new Date(since).toISOString(),
+          changes: entries.shown.length,
+          truncated: entries.truncated || undefined,
+          by: countBy(entries.shown, ({ actor }) => actor.name),
+          nodes: countBy(entries.shown, ({ node }) => node),
+          resources,
+          // An alias from the first release.
+          things: resources,
+        }
+      }, request),
   })
 }
 

@@ -31,7 +31,7 @@ const exportQuery = z
 
 /** Adds `GET /export`, which returns a document for import. */
 export function exportRoute(app: App, deps: RouteServices): void {
-  const { catalog, documents, features, node } = deps
+  const { catalog, documents, features, node, reads } = deps
   const sendFlagd = features.find(({ sdkFormat }) => sdkFormat?.name === 'flagd')?.sdkExport?.(deps)
   app.route({
     method: 'GET',
@@ -56,16 +56,19 @@ export function exportRoute(app: App, deps: RouteServices): void {
       const namespaces = permissions.namespacesAsked(request.query.namespace)
       const { at } = request.query
       const warn = (newer: readonly string[] = []) => warnOfExport(reply, { ...request.query, newer, node, catalog })
-      if (at !== undefined) {
-        const { flags, segments } = await catalog.exportAt(at, namespaces)
+      const exportPast = async (atMs: number) => {
+        const { flags, segments } = await catalog.exportAt(atMs, namespaces)
         const then = new Set([...flags, ...segments].map(({ namespace }) => namespace))
         // An empty document replaces the namespace of the request.
         if (then.size === 0) then.add(request.query.namespace ?? 'default')
         const { ruleset } = catalog
         warn((namespaces ?? ruleset.namespaces()).filter((name) => !then.has(name) && ruleset.isUsed(name)))
-        const bytes = await bytesOf(
+        return bytesOf(
           jsonParts({}, { flags: flags.values().map((flag) => withNamedAlgorithms(permissions.flag(flag))), segments }),
         )
+      }
+      if (at !== undefined) {
+        const bytes = await reads.history.run(() => exportPast(at), request)
         return reply.type('application/json; charset=utf-8').send(bytes)
       }
       warn()

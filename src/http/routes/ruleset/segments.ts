@@ -24,7 +24,10 @@ const minimal = /\breturn ?= ?"?minimal\b/i
 type SegmentDeps = Pick<RouteServices, 'catalog' | 'warningCollector'>
 
 /** Adds `/segments`, with the same routes as `/flags`. */
-export function segmentRoutes(app: App, { catalog, warningCollector }: SegmentDeps): void {
+export function segmentRoutes(
+  app: App,
+  { catalog, reads, warningCollector }: SegmentDeps & Pick<RouteServices, 'reads'>,
+): void {
   app.route({
     method: 'GET',
     url: '/segments',
@@ -35,7 +38,7 @@ export function segmentRoutes(app: App, { catalog, warningCollector }: SegmentDe
     schema: { querystring: listQuery },
     async handler(request) {
       const { namespace, ...query } = request.query
-      const { items, nextCursor } = catalog.segments.list(namespace, query)
+      const { items, nextCursor } = await reads.segments.run(() => catalog.segments.list(namespace, query), request)
       return { segments: items.map((segment) => request.permissions.authored(segment)), nextCursor }
     },
   })
@@ -55,7 +58,10 @@ export function segmentRoutes(app: App, { catalog, warningCollector }: SegmentDe
     },
     schema: { params: keyParams, querystring: readQuery },
     async handler(request, reply) {
-      const segment = catalog.segments.get(request.query.namespace, request.params.key)
+      const segment = await reads.segments.run(
+        () => catalog.segments.get(request.query.namespace, request.params.key),
+        request,
+      )
       if (!segment) throw new FlagsError('NOT_FOUND', `There is no segment "${request.params.key}".`)
       return sendRead(request, reply, request.permissions.authored(segment))
     },
