@@ -23,6 +23,15 @@ export function* mapInSteps<Item, Result>(
   return results
 }
 
+/** Like `Array.every`, with one step per item. */
+export function* everyInSteps<Item>(items: Iterable<Item>, holds: (item: Item) => boolean): Steps<boolean> {
+  for (const item of items) {
+    if (!holds(item)) return false
+    yield
+  }
+  return true
+}
+
 /** Sorting this many strings takes about a millisecond. */
 const stringsPerStep = 2_048
 
