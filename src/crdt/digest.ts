@@ -8,9 +8,14 @@ export interface Fingerprint {
   readonly low: number
 }
 
-/** Returns 16 lowercase hex digits. */
+const hexBytes = new Uint8Array(8)
+const hexView = new DataView(hexBytes.buffer)
+
+/** Returns 16 lowercase hex digits. A sync calls this for each register, and `toString(16)` is much slower. */
 export function fingerprintText({ high, low }: Fingerprint): string {
-  return (high >>> 0).toString(16).padStart(8, '0') + (low >>> 0).toString(16).padStart(8, '0')
+  hexView.setUint32(0, high)
+  hexView.setUint32(4, low)
+  return hexBytes.toHex()
 }
 
 export const bucketCount = 256

@@ -1,5 +1,17 @@
 import type { Entry } from './entry.ts'
-import { bucketIndex, bucketOfRange, covers, type KeyRange, type RangeSummary, summarizeRange } from './key-range.ts'
+import {
+  bucketBits,
+  bucketIndex,
+  bucketOfRange,
+  covers,
+  type KeyRange,
+  positionBits,
+  type RangeSummary,
+  splitBits,
+  summarizeRange,
+} from './key-range.ts'
+
+const partBits = bucketBits + splitBits
 
 /** The map of a snapshot. */
 interface Source {
@@ -14,6 +26,8 @@ export class RegisterSnapshot {
   readonly #map: Source
   /** The earlier entries of changed registers, by bucket and key. Undefined if the register did not exist. */
   readonly #replaced = new Map<number, Map<string, Entry | undefined>>()
+  /** Sessions ask for many small ranges of one bucket in a row, and scanning it for each one would dominate a sync. */
+  #lastSplit: { readonly bucket: number; readonly parts: ReadonlyMap<number, readonly Entry[]> } | undefined
 
   constructor(map: Source) {
     this.#map = map
@@ -28,15 +42,26 @@ export class RegisterSnapshot {
   }
 
   entriesIn(range: KeyRange): Entry[] {
-    const entries = this.#map.entriesIn(range)
-    const replaced = this.#replaced.get(bucketOfRange(range))
-    if (replaced === undefined) return entries
-    const earlier = [...replaced.values()].filter((entry) => entry !== undefined && covers(range, entry.position))
-    return [...entries.filter(({ key }) => !replaced.has(key)), ...(earlier as Entry[])]
+    const bucket = bucketOfRange(range)
+    if (range.bits === bucketBits) return this.#readBucket(bucket)
+    if (this.#lastSplit?.bucket !== bucket) {
+      const parts = Map.groupBy(this.#readBucket(bucket), ({ position }) => position >>> (positionBits - partBits))
+      this.#lastSplit = { bucket, parts }
+    }
+    const part = this.#lastSplit.parts.get(range.prefix >>> (range.bits - partBits)) ?? []
+    return part.filter(({ position }) => covers(range, position))
   }
 
   summarize(range: KeyRange): RangeSummary {
-    if (!this.#replaced.has(bucketOfRange(range))) return this.#map.summarize(range)
+    if (range.bits === bucketBits && !this.#replaced.has(range.prefix)) return this.#map.summarize(range)
     return summarizeRange(range, this.entriesIn(range))
+  }
+
+  #readBucket(bucket: number): Entry[] {
+    const entries = this.#map.entriesIn({ bits: bucketBits, prefix: bucket })
+    const replaced = this.#replaced.get(bucket)
+    if (replaced === undefined) return entries
+    const earlier = replaced.values().filter((entry) => entry !== undefined)
+    return [...entries.filter(({ key }) => !replaced.has(key)), ...earlier]
   }
 }

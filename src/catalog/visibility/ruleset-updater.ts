@@ -1,7 +1,7 @@
 import { registersAtOnceMax } from '../../base/limits.ts'
 import type { Steps, YieldEvery } from '../../base/pauses/steps.ts'
 import { wallMsOf } from '../../base/register.ts'
-import { isLogKey, parseRulesetKey, resourceKey } from '../../base/register-keys.ts'
+import { isLogKey, isStopKey, parseRulesetKey, resourceKey } from '../../base/register-keys.ts'
 import type { AppliedChange, RegisterValue, Ruleset } from '../../evaluation/ruleset/ruleset.ts'
 import type { ChangedVersions } from '../../evaluation/ruleset/versions.ts'
 import type { Collection } from '../../replica/ports.ts'
@@ -223,7 +223,7 @@ class Listeners<News extends readonly unknown[]> {
 
 /** Returns the flag or segment of a register. Stops belong to their flag. */
 function findResource(registerKey: string): string | undefined {
-  const name = parseRulesetKey(registerKey)
+  const name = isStopKey(registerKey) ? parseRulesetKey(registerKey) : undefined
   return name?.kind === 'stop' ? resourceKey('flag', name.namespace, name.key) : resourceOf(registerKey)
 }
 
