@@ -1,3 +1,5 @@
+import { mkdtempSync } from 'node:fs'
+import { join } from 'node:path'
 import type { UsualCompany } from '../../test/support/usual-company.ts'
 import { usualCompany } from '../../test/support/usual-company.ts'
 import { largeCompany, largest } from './company.ts'
@@ -76,9 +78,20 @@ export async function measureOperations(folder: string): Promise<Blocked> {
     await measure(name, method, `${url}?${new URLSearchParams(query)}`, body)
   }
   await node.process.end('SIGTERM')
+  blocked['First import, at a peer'] = await measureAtPeer(folder, { flags, segments })
   console.table(blocked)
   for (const [name, { ms }] of Object.entries(blocked)) if (ms > goalMs) console.log(`${name} blocks for ${ms} ms`)
   return blocked
+}
+
+async function measureAtPeer(folder: string, document: object): Promise<Blocked[string]> {
+  const writer = await ProbedNode.start(mkdtempSync(join(folder, 'writer-')))
+  await writer.send('POST', '/flags', { key: 'first' })
+  const peer = await ProbedNode.start(mkdtempSync(join(folder, 'peer-')), { joins: writer })
+  // The response waits until the peer serves the import.
+  const ms = await peer.blockedBy(() => writer.send('POST', '/import', document))
+  await Promise.all([writer, peer].map((node) => node.process.end('SIGKILL')))
+  return { status: 200, ms }
 }
 
 /** Reads come first. Writes that would make others fail come last. */

@@ -23,9 +23,10 @@ interface StartOptions {
   readonly within?: readonly string[]
   /** True to leave the first administrative request to the caller. */
   readonly isCold?: boolean
+  readonly joins?: ProbedNode
 }
 
-/** A single node with keys, whose main thread `probe.ts` measures. */
+/** A node with keys, whose main thread `probe.ts` measures. */
 export class ProbedNode {
   readonly process: NodeProcess
   readonly #socketPath: string
@@ -38,11 +39,12 @@ export class ProbedNode {
   /** Starts a node with the data in this folder, and waits until it has compiled its flags. */
   static async start(
     folder: string,
-    { servesFlagd = false, within = [], isCold }: StartOptions = {},
+    { servesFlagd = false, within = [], isCold, joins }: StartOptions = {},
   ): Promise<ProbedNode> {
     const socketPath = join(folder, `probe-${performance.now()}`)
     const alone = ['--port', '0', '--mesh-port', '0', '--multicast', 'off', '--data-dir', join(folder, 'data')]
-    const child = spawnMain([...alone, ...(servesFlagd ? ['--flagd-port', '0'] : [])], {
+    const seeds = joins ? ['--seeds', joins.meshAddress] : []
+    const child = spawnMain([...alone, ...seeds, ...(servesFlagd ? ['--flagd-port', '0'] : [])], {
       within,
       runtime: [process.execPath, '--expose-gc', '--import', join(import.meta.dirname, 'probe.ts')],
       env: { FLAGS_ADMIN_KEY: adminKey, GROWTH_SOCKET: socketPath },
@@ -55,6 +57,10 @@ export class ProbedNode {
     if (!isCold) await node.send('GET', '/whoami')
     await node.rest()
     return node
+  }
+
+  get meshAddress(): string {
+    return String(this.process.log.find(({ msg }) => msg === 'listening')?.mesh)
   }
 
   get flagdPort(): number {
