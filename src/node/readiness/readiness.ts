@@ -138,7 +138,9 @@ export class Readiness {
     this.#nextTick.resolve()
     this.#nextTick = Promise.withResolvers()
     if (!askBalancer || this.#isAsking || this.#isDraining) return
-    const agrees = rules.peers().every(({ root }) => root === rules.root())
+    // A returning member only becomes a peer once it has passed the `PeerGate`.
+    const peers = rules.peers()
+    const agrees = peers.length > 0 && peers.every(({ root }) => root === rules.root())
     if ((this.#hasSynced || agrees) && !isActivating() && !this.standing().isMinority)
       this.#cutOffMs = Number.NEGATIVE_INFINITY
     this.#isAsking = true

@@ -77,6 +77,9 @@ export function findReasonToYield(own: OwnStanding, other: Claim): Fault | undef
     return own.liveIds.includes(other.id) && other.severity < own.severity ? own.fault : undefined
   }
   if (other.dataRank !== own.dataRank) return other.dataRank > own.dataRank ? 'empty' : undefined
+  // This node has noticed the end of the partition first, but still lacks the other side's changes.
+  const isRejoining = own.fault === 'catchingUp' && !own.isMinority && own.liveIds.includes(other.id)
+  if (isRejoining && 2 * other.groupSize >= own.groupSize && other.severity < own.severity) return 'catchingUp'
   const isLarger = other.groupSize === own.groupSize ? other.highestId > own.highestId : other.groupSize > own.groupSize
   return own.isMinority && isLarger ? 'cutOff' : undefined
 }

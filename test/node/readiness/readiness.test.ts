@@ -27,6 +27,7 @@ interface World {
   claim?: Claim
   fault?: ReplicationFault
   peerRoot?: string
+  areChecked?: boolean
 }
 
 /** `after` changes what the node sees, and resolves with the reason why it is then not ready. */
@@ -41,7 +42,7 @@ function start() {
     node: () => loneNode({ members }),
     rules: {
       fault: () => world.fault,
-      peers: () => [{ root: world.peerRoot } as never],
+      peers: () => (world.areChecked === false ? [] : [{ root: world.peerRoot } as never]),
       root: () => 'ours',
       silentPeers: () => [],
       size: () => ({ values: world.values, tombstones: 0 }),
@@ -127,4 +128,14 @@ test('a node that has just begun to catch up does not outrank the peer whose cha
   ])
   await after({}, 10_000)
   expect(readiness.standing().severity).toBe(0)
+})
+
+test.each<[string, Partial<World>]>([
+  ['the others have not noticed its return', { claim: group(2) }],
+  ['its peers are still being checked', { claim: healthy, areChecked: false }],
+])('a reconnected node stays out while %s', async (_name, change) => {
+  const { after } = start()
+  await after({ live: 0, dead: 2, claim: group(2) })
+  expect(await after({ live: 2, dead: 0, ...change })).toBe(faults.catchingUp.reason)
+  expect(await after({}, 10_000)).toBeUndefined()
 })
