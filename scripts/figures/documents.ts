@@ -6,6 +6,7 @@ import { faultsTable } from './faults.ts'
 import { growthTables, sizingTable } from './growth.ts'
 import { languagesTable } from './languages.ts'
 import { meshCostsTable, meshTimesTable } from './mesh.ts'
+import { operationsTable } from './operations.ts'
 import { latencyTable, nodeTable, nodeTimesTable, peersTable } from './performance.ts'
 import { readmeFigures } from './readme.ts'
 import { crowdTable, regionsTable, scaleTable } from './scale.ts'
@@ -38,6 +39,7 @@ export const documents: readonly { readonly path: string; readonly name: string;
   { path: 'docs/reference/performance.md', name: 'crowd', text: crowdTable },
   { path: 'docs/reference/performance.md', name: 'sizing', text: sizingTable },
   { path: 'bench/details.md', name: 'growth', text: growthTables },
+  { path: 'bench/details.md', name: 'operations', text: operationsTable },
   { path: 'docs/reference/performance.md', name: 'scale', text: scaleTable },
   { path: 'docs/reference/performance.md', name: 'regions', text: regionsTable },
   { path: 'docs/reference/performance.md', name: 'client sizes', text: clientSizesTable },
