@@ -151,6 +151,7 @@ function tooManyBodies(holder: string): FlagsError {
 }
 
 function tooLittleMemory(fittingBytes: number): FlagsError {
-  const message = `This node only has enough free memory for a request of about ${(fittingBytes / 1e6).toFixed(1)} MB. Nothing was stored. Split the request, or give the node more memory.`
+  const fitting = fittingBytes < 1e5 ? '' : ` About ${(fittingBytes / 1e6).toFixed(1)} MB would fit.`
+  const message = `This node has too little free memory for the request, so nothing was stored.${fitting} Split the request, or give the node more memory.`
   return new FlagsError('OVERLOADED', message, { retryAfterSeconds: 1 })
 }
