@@ -1,13 +1,9 @@
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { percentageOf } from '../../src/authoring/releases/plan.ts'
-import type { Rollout } from '../../src/evaluation/model/model.ts'
-import { weightsOf } from '../../src/evaluation/model/served.ts'
 import { ask, convergence, meshOf } from '../support/cluster/api.ts'
 import { makeDirectory, type NodeProcess, runMain, startNode, uniqueCluster } from '../support/cluster/node-process.ts'
+import { hourMs, readPercentages, shiftClock } from '../support/cluster/release-clock.ts'
 
-const hourMs = 3_600_000
-const clock = new URL('../compatibility/clock.ts', import.meta.url)
 const run = (node: NodeProcess, ...args: string[]) => runMain(args, { FLAGS_URL: node.url })
 
 /** Returns a function that starts the same node again, with its clock some hours ahead. */
@@ -15,8 +11,7 @@ function createMachine(cluster: string) {
   const dataDir = makeDirectory()
   return async (hours: number, seed?: NodeProcess) => {
     const seeds = seed ? ['--seeds', (await meshOf(seed)).members[0]?.address ?? ''] : []
-    const env = { NODE_OPTIONS: `--import=${clock}`, PROMISES_CLOCK_MS: String(hours * hourMs) }
-    return startNode({ dataDir, cluster, env, args: ['--multicast', 'off', ...seeds] })
+    return startNode({ dataDir, cluster, env: shiftClock(hours), args: ['--multicast', 'off', ...seeds] })
   }
 }
 
@@ -38,10 +33,7 @@ async function releaseIn(node: NodeProcess, ms: number) {
   await ask(node, 'POST', '/flags', { key: 'f', enabled: true, fallthrough })
 }
 
-async function percentages(node: NodeProcess, ...hours: number[]) {
-  const fallthrough = (await ask(node, 'GET', '/flags/f'))?.body.fallthrough as { rollout: Rollout }
-  return hours.map((hour) => percentageOf(weightsOf(fallthrough, Date.now() + hour * hourMs), 'on'))
-}
+const percentages = (node: NodeProcess, ...hours: number[]) => readPercentages(node, 'f', hours)
 
 test.each(['SIGTERM', 'SIGKILL'] as const)(
   'a release stands still while its only node is down after %s',

@@ -10,7 +10,7 @@ test.each([
   { name: 'a restart', storedWallMs: dayMs, outages: [[dayMs, 3 * dayMs]] },
   { name: 'a copy', storedWallMs: dayMs, isCopy: true, outages: [] },
   { name: 'a lost database', storedWallMs: 0, outages: [] },
-  { name: 'a run of an earlier release', storedWallMs: 2 * dayMs, outages: [] },
+  { name: 'a run of an earlier release', storedWallMs: 2.5 * dayMs, outages: [[2.5 * dayMs, 3 * dayMs]] },
 ])('the outages known after $name', async ({ storedWallMs, isCopy, outages }) => {
   const [original, copy] = [makeDirectory(), makeDirectory()]
   const before = await openUptimeFile(original, { storedWallMs: 0, wasClosed: true }, at(dayMs))
@@ -26,7 +26,7 @@ test.each([
   { name: 'a graceful shutdown', wasClosed: true, nowMs: 1.5 * dayMs, outages: [[dayMs, 1.5 * dayMs]] },
   { name: 'a crash, whose time is unknown', wasClosed: false, nowMs: 1.5 * dayMs, outages: [] },
   { name: 'a week on a shelf', wasClosed: true, nowMs: 8 * dayMs, outages: [] },
-])('the outages of a 0.5.0 directory after $name', async ({ wasClosed, nowMs, outages }) => {
+])('the outages of a copied 0.5.0 directory after $name', async ({ wasClosed, nowMs, outages }) => {
   const file = await openUptimeFile(makeDirectory(), { storedWallMs: dayMs, wasClosed }, at(nowMs))
   await file.close()
   expect(file.uptime.outages(nowMs)).toEqual(outages)

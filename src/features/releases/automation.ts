@@ -30,7 +30,7 @@ const checkEveryMs = 3_000
 const outdatedCodes: readonly ErrorCode[] = ['VERSION_MISMATCH', 'FLAG_NOT_FOUND']
 
 export interface AutomationDeps {
-  readonly catalog: Pick<Catalog, 'flags' | 'ruleset' | 'write'>
+  readonly catalog: Pick<Catalog, 'flags' | 'log' | 'ruleset' | 'write'>
   readonly outcomes: KeptOutcomes
   readonly releases: WaitingReleases
   readonly refreshServices: (nowMs: number) => Promise<void>
@@ -53,7 +53,7 @@ export function automateRollouts(deps: AutomationDeps) {
   const rates = new RateHistory(outcomes.tracker)
   const stopped = new AbortController()
   const writeClock = (change: FlagChange) => writeChange(change, releaseActor, 'automation', deps)
-  const repair = new ReleaseRepair({ ...deps, ruleset: deps.catalog.ruleset, write: writeClock })
+  const repair = new ReleaseRepair({ ...deps, write: writeClock })
   deps.uptime.addRepair(repair)
 
   async function checkRollouts(): Promise<void> {
@@ -78,7 +78,7 @@ export function automateRollouts(deps: AutomationDeps) {
     // Until the repair at startup has run, a release may appear to be further along than it is.
     if (!deps.uptime.known.isServing) return
     repair.check()
-    for (const change of findClockChanges(deps.catalog.ruleset, releases.list(now().wallMs), now().wallMs))
+    for (const change of findClockChanges(deps.catalog, releases.list(now().wallMs), now().wallMs))
       void writeClock(change)
   }
 

@@ -1,14 +1,13 @@
 import type { Now } from '../../base/clock.ts'
 import { isObject } from '../../base/is-object.ts'
 import type { Period } from '../../base/uptime.ts'
-import type { Ruleset } from '../../evaluation/ruleset/ruleset.ts'
 import type { ClusterUptime, OutageRepair } from '../../node/feature.ts'
-import { type ClockRelease, listClockReleases } from './model/clock-releases.ts'
+import { type ClockRelease, listClockReleases, type ReleaseSource } from './model/clock-releases.ts'
 import type { FlagChange } from './model/guard-stop.ts'
 import { holdForOutage, resumeAfterOutage } from './model/outage-changes.ts'
 
 export interface ReleaseRepairDeps {
-  readonly ruleset: Pick<Ruleset, 'flags' | 'lastWrites' | 'namespaces'>
+  readonly catalog: ReleaseSource
   readonly uptime: ClusterUptime
   readonly outOfReach: () => number
   readonly now: () => Now
@@ -62,19 +61,19 @@ export class ReleaseRepair implements OutageRepair {
 
   /** Call it every few seconds. It saves the uptime after each step, so that a crash does not take the step back. */
   check(): void {
-    const { ruleset, uptime, now } = this.#deps
+    const { catalog, uptime, now } = this.#deps
     const [fromMs, nowMs] = [this.#checkedMs, now().wallMs]
     this.#checkedMs = nowMs
-    const steps = listClockReleases(ruleset).flatMap(({ rollout }) => rollout.schedule ?? [])
+    const steps = listClockReleases(catalog).flatMap(({ rollout }) => rollout.schedule ?? [])
     if (steps.some(({ at }) => Date.parse(at) > fromMs && Date.parse(at) <= nowMs)) void uptime.save()
     if (this.isPending()) void this.run()
   }
 
   /** Returns the held releases, and those to hold if no other node was running while this one was down. */
   #listPending(): readonly ClockRelease[] {
-    const { ruleset, uptime, now } = this.#deps
+    const { catalog, uptime, now } = this.#deps
     const { stoppedMs } = uptime.known
-    return listClockReleases(ruleset).filter(
+    return listClockReleases(catalog).filter(
       (place) => place.release.afterOutage || (stoppedMs && holdForOutage(place, [stoppedMs, now().wallMs])),
     )
   }
@@ -90,7 +89,8 @@ export class ReleaseRepair implements OutageRepair {
   }
 
   #lastEdit(namespace: string, key: string, environment: string): string {
-    const { targeting = '', follows = targeting } = this.#deps.ruleset.lastWrites(namespace, key, environment) ?? {}
+    const { targeting = '', follows = targeting } =
+      this.#deps.catalog.ruleset.lastWrites(namespace, key, environment) ?? {}
     return follows
   }
 }

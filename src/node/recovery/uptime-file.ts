@@ -1,14 +1,14 @@
-import { existsSync } from 'node:fs'
+import { existsSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Now } from '../../base/clock.ts'
-import { isPeriod, Uptime } from '../../base/uptime.ts'
+import { isPeriod, type Period, Uptime } from '../../base/uptime.ts'
 import { memoryOnly } from '../../config/config.ts'
 import { parseFields } from '../../mesh/transport/fields.ts'
 import { OriginalFile } from '../../storage/original-file.ts'
 
 /** After a crash, an outage appears to have begun up to this much earlier. Saving more often would wear SD cards. */
 const saveEveryMs = 300_000
-/** A directory from 0.5.0 that has been unused for longer is more likely an old copy than an upgrade. */
+/** A copy of a 0.5.0 directory that is older than this is more likely a backup than a move to a new machine. */
 const upgradeMsMax = 86_400_000
 
 export interface UptimeFile {
@@ -24,18 +24,16 @@ interface Database {
 }
 
 /** Keeps the cluster's uptime across restarts. A copy of the directory has none, because the original kept running. */
-export async function openUptimeFile(
-  dataDir: string,
-  { storedWallMs, wasClosed }: Database,
-  now: () => Now,
-): Promise<UptimeFile> {
+export async function openUptimeFile(dataDir: string, database: Database, now: () => Now): Promise<UptimeFile> {
+  const { storedWallMs } = database
   const path = join(dataDir, 'flags.uptime')
   const file = dataDir === memoryOnly ? undefined : new OriginalFile(path)
   const [savedWallMs, ...periods] = parseFields(Buffer.from((await file?.read()) ?? '[]')) ?? []
   // An earlier release may have run on this directory since, without updating the file.
   const isCurrent = storedWallMs > 0 && storedWallMs < Number(savedWallMs) + 2 * saveEveryMs
-  const isUpgrade = wasClosed && !existsSync(path) && now().wallMs - storedWallMs < upgradeMsMax
-  const uptime = new Uptime(isUpgrade ? [[storedWallMs, storedWallMs]] : isCurrent ? periods.filter(isPeriod) : [])
+  const isUpgrade = storedWallMs > 0 && (savedWallMs !== undefined || !existsSync(path))
+  const recorded = isCurrent ? periods.filter(isPeriod) : undefined
+  const uptime = new Uptime(recorded ?? (isUpgrade ? estimateUptime(dataDir, database, now().wallMs) : []))
 
   let saving = Promise.resolve()
   function save(): Promise<void> {
@@ -44,7 +42,7 @@ export async function openUptimeFile(
     saving = saving.then(() => file?.write(encode(now()))).catch(() => undefined)
     return saving
   }
-  if (isCurrent) void save()
+  if (uptime.stoppedMs) void save()
   const timer = setInterval(save, saveEveryMs).unref()
   return {
     uptime,
@@ -54,4 +52,14 @@ export async function openUptimeFile(
       return save()
     },
   }
+}
+
+/** Versions up to 0.5.0 record no uptime, so they count as serving until their last sign of life. */
+function estimateUptime(dataDir: string, { storedWallMs, wasClosed }: Database, nowMs: number): readonly Period[] {
+  const stat = (name: string) => (existsSync(join(dataDir, name)) ? statSync(join(dataDir, name)) : undefined)
+  const isOriginal = (stat('flags.db')?.birthtimeMs || Number.POSITIVE_INFINITY) <= storedWallMs
+  if (wasClosed) return isOriginal || nowMs - storedWallMs < upgradeMsMax ? [[0, storedWallMs]] : []
+  // The flags may not have changed for weeks before a crash, but a node that serves anyone keeps saving its counts.
+  const usageLog = isOriginal ? stat('usage/flags.db-wal') : undefined
+  return usageLog ? [[0, Math.max(storedWallMs, Math.floor(usageLog.mtimeMs))]] : []
 }

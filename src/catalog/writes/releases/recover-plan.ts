@@ -12,6 +12,8 @@ import { searchedEntriesMax } from './find-served-until.ts'
 export function recoverPlan(log: PendingWrite['log'], flag: FlagDefinition, environment: string): Rollout | undefined {
   const rollout = rolloutIn(flag, environment)
   if (!rollout?.schedule || rollout.release || findRelease(rollout)) return undefined
+  // `release` wrote whole seconds in this form, so other schedules need no search.
+  if (!rollout.schedule.some(({ at }) => at.endsWith('.000Z'))) return undefined
   for (const entry of log.history(flag.namespace, 'flag', flag.key, searchedEntriesMax)) {
     const after = entry.after as FlagDefinition | null
     const started = after && rolloutIn(after, environment)

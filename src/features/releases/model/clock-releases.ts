@@ -1,5 +1,7 @@
 import { rolloutOf } from '../../../authoring/edits/keep-hashes.ts'
 import { findRelease } from '../../../authoring/releases/plan.ts'
+import type { PendingWrite } from '../../../catalog/writes/pending-write.ts'
+import { recoverPlan } from '../../../catalog/writes/releases/recover-plan.ts'
 import { listFlagEnvironments, patchIn } from '../../../evaluation/model/effective-settings.ts'
 import type { Flag, Release, Rollout } from '../../../evaluation/model/model.ts'
 import { rolloutIn } from '../../../evaluation/model/served.ts'
@@ -14,20 +16,28 @@ export interface ClockRelease {
   readonly release: Release
 }
 
-/** By the list of a namespace, which stays the same while its flags do. */
-const candidates = new WeakMap<readonly Flag[], readonly Flag[]>()
+export interface ReleaseSource {
+  readonly ruleset: Pick<Ruleset, 'flag' | 'flags' | 'lastWrites' | 'namespaces'>
+  readonly log: PendingWrite['log']
+}
 
-export function listClockReleases(ruleset: Pick<Ruleset, 'flags' | 'namespaces'>): readonly ClockRelease[] {
-  const lists = ruleset.namespaces().map((namespace) => ruleset.flags(namespace))
-  return lists
-    .flatMap((flags) => candidates.getOrInsertComputed(flags, () => flags.filter(hasClock)))
-    .flatMap((flag) =>
-      listFlagEnvironments(flag).flatMap((environment) => {
-        const rollout = rolloutIn(flag, environment)
-        const release = findRelease(rollout)
-        return rollout && release?.dates ? { flag, environment, rollout, release } : []
-      }),
-    )
+/** Keyed by a namespace's list of flags, which stays the same until one of them changes. */
+const byNamespace = new WeakMap<readonly Flag[], readonly ClockRelease[]>()
+/** Recovering a plan reads the audit log, which is too slow to repeat for unchanged flags. */
+const byFlag = new WeakMap<Flag, readonly ClockRelease[]>()
+
+export function listClockReleases({ ruleset, log }: ReleaseSource): readonly ClockRelease[] {
+  const search = (flags: readonly Flag[]) =>
+    flags.filter(hasClock).flatMap((flag) => byFlag.getOrInsertComputed(flag, () => findClockReleases(flag, log)))
+  return ruleset.namespaces().flatMap((namespace) => byNamespace.getOrInsertComputed(ruleset.flags(namespace), search))
+}
+
+function findClockReleases(flag: Flag, log: ReleaseSource['log']): readonly ClockRelease[] {
+  return listFlagEnvironments(flag).flatMap((environment) => {
+    const rollout = rolloutIn(flag, environment)
+    const release = findRelease(recoverPlan(log, flag, environment) ?? rollout)
+    return rollout && release?.dates ? { flag, environment, rollout, release } : []
+  })
 }
 
 export function changeRollout({ flag, environment, rollout }: ClockRelease, next: Rollout, reason: string): FlagChange {
@@ -38,6 +48,6 @@ export function changeRollout({ flag, environment, rollout }: ClockRelease, next
 
 function hasClock(flag: Flag): boolean {
   return [flag, ...Object.values(flag.environments ?? {})].some(
-    ({ fallthrough }) => findRelease(rolloutOf(fallthrough))?.dates,
+    ({ fallthrough }) => findRelease(rolloutOf(fallthrough))?.dates ?? rolloutOf(fallthrough)?.schedule,
   )
 }

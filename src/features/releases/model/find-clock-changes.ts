@@ -1,8 +1,7 @@
 import { findBlocker } from '../../../authoring/releases/find-blocker.ts'
 import { isSuspended, resume, suspend } from '../../../authoring/releases/states.ts'
 import { servedIn } from '../../../evaluation/model/served.ts'
-import type { Ruleset } from '../../../evaluation/ruleset/ruleset.ts'
-import { changeRollout, listClockReleases } from './clock-releases.ts'
+import { changeRollout, listClockReleases, type ReleaseSource } from './clock-releases.ts'
 import type { FlagChange } from './guard-stop.ts'
 import type { WaitingRelease } from './waiting-releases.ts'
 
@@ -11,11 +10,11 @@ const blindLeadMs = 5 * 60_000
 
 /** Suspends and resumes releases when no write does: for scheduled switches, blockers and blind guards. */
 export function* findClockChanges(
-  ruleset: Pick<Ruleset, 'flag' | 'flags' | 'namespaces'>,
+  catalog: ReleaseSource,
   waiting: readonly WaitingRelease[],
   nowMs: number,
 ): Iterable<FlagChange> {
-  for (const place of listClockReleases(ruleset)) {
+  for (const place of listClockReleases(catalog)) {
     const { flag, environment, rollout, release } = place
     if (release.afterOutage || !servedIn(flag, environment, nowMs).enabled) continue
     const blind = waiting.find(
@@ -25,7 +24,7 @@ export function* findClockChanges(
         one.environment === environment &&
         one.dueMs <= nowMs + blindLeadMs,
     )
-    const blocker = findBlocker(flag, environment, nowMs, ruleset.flag) ?? blind?.lacks[0]
+    const blocker = findBlocker(flag, environment, nowMs, catalog.ruleset.flag) ?? blind?.lacks[0]
     if (isSuspended(release, nowMs) === (blocker !== undefined)) continue
     const next = blocker ? suspend(rollout, release, nowMs) : resume(rollout, release, nowMs, nowMs)
     if (next === rollout) continue
