@@ -148,7 +148,7 @@ export const settings = {
   rejoin: setting(
     {
       default: 'false',
-      help: 'Merge restored data with a cluster that was still running during the restore.',
+      help: 'Merge restored data with a cluster that may have been running during the restore.',
       mistakeIn: (text) =>
         readSwitch(text) ? 'is for one start: a later drill could merge with production' : undefined,
     },

@@ -24,7 +24,10 @@ export async function connectReplica(url: string, deps: ConnectDeps): Promise<()
   mesh.questions.answerer = async (question) =>
     recovery.answer(question) ?? answerRestoreQuestion(question, deps) ?? app.answerNode(question)
   mesh.onPacket((from, packet) => isRestoring || gate.onMessage(from, () => replica.onPacket(now(), from, packet)))
-  mesh.onBulk((from, frame) => isRestoring || gate.onMessage(from, () => replica.onBulk(now(), from, frame)))
+  mesh.onBulk((from, frame) => {
+    if (recovery.quarantine.includes(from)) replica.onOutsiderBulk(now(), from, frame)
+    else if (!isRestoring) gate.onMessage(from, () => replica.onBulk(now(), from, frame))
+  })
   mesh.membership.onMember((event) => {
     logMember(logger, event)
     gate.onMember(event)

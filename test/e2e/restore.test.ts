@@ -11,6 +11,7 @@ import { backupBytesMax } from '../../src/base/limits.ts'
 import type { Rollout } from '../../src/evaluation/model/model.ts'
 import { ask, convergence, flagKeysOf, meshOf } from '../support/cluster/api.ts'
 import { makeDirectory, type NodeProcess, runMain, startNode, uniqueCluster } from '../support/cluster/node-process.ts'
+import { shiftClock } from '../support/cluster/release-clock.ts'
 
 const options = ['--multicast', 'off', '--hooks-private']
 const start = (cluster = uniqueCluster(), args: readonly string[] = [], dataDir = makeDirectory()) =>
@@ -153,6 +154,34 @@ test.each(['kept running', 'has restarted', 'was replaced'])(
   },
 )
 
+test.each(['drill', 'disaster'])(
+  'a node that returns without its peer waits to learn that it was a %s',
+  async (truth) => {
+    const { cluster, original, file } = await backUp(2)
+    const dataDir = makeDirectory()
+    const absent = await start(cluster, await seedOf(original), dataDir)
+    await run(absent, 'off', 'f1')
+    await absent.end('SIGTERM')
+    const restored = await start(cluster, ['--restore', file])
+    await ask(restored, 'DELETE', '/flags/f0')
+    process.kill(original.pid, 'SIGSTOP')
+
+    const seed = await seedOf(restored)
+    let returned = await start(cluster, seed, dataDir)
+    await expect.poll(async () => (await ask(restored, 'GET', '/flags/f1'))?.body.enabled).toBe(false)
+    expect(await ask(returned, 'GET', '/health/ready')).toMatchObject({ status: 503 })
+    for (const node of [restored, returned]) expect(JSON.stringify(await meshOf(node))).toContain('--rejoin')
+
+    if (truth === 'drill') process.kill(original.pid, 'SIGCONT')
+    else {
+      await Promise.all([original.end('SIGKILL'), returned.end('SIGKILL')])
+      returned = await start(cluster, [...seed, '--rejoin'], dataDir)
+    }
+    await expect.poll(() => ask(returned, 'GET', '/health/ready'), { timeout: 60_000 }).toMatchObject({ status: 200 })
+    await expect.poll(() => flagKeysOf(returned)).toEqual(new Set(truth === 'drill' ? ['f0', 'f1'] : ['f1']))
+  },
+)
+
 test('a backup that has lost a record is rejected', async () => {
   const [{ file }, node] = await Promise.all([backUp(2), start()])
   edit(file, "DELETE FROM register WHERE key LIKE '%|f1|%'")
@@ -246,8 +275,7 @@ test.each(['this version', '0.5.0'])('a restored release from %s continues at th
   await run(original, 'backup', file)
   await original.end('SIGKILL')
   const dayMs = 86_400_000
-  const clock = new URL('../compatibility/clock.ts', import.meta.url)
-  const env = { NODE_OPTIONS: `--import=${clock}`, PROMISES_CLOCK_MS: String(dayMs) }
+  const env = shiftClock(24)
   const later = await startNode({ dataDir: makeDirectory(), cluster: uniqueCluster(), args: options, env })
   expect(await run(later, 'restore-backup', file)).toMatchObject({ code: 0 })
   const afterRestore = { at: expect.toSatisfy((at: string) => Date.parse(at) > Date.now() + dayMs) }

@@ -15,14 +15,33 @@ const running: History = { ...returning, periods: [[0, 200]] }
 const empty = { ...returning, periods: [], isEmpty: true }
 const restored = { ...running, restoredWallMs: 100 }
 
-test.each([
-  ['a recovery admits returning and empty nodes', false, [returning, empty, undefined], [true, true, false]],
-  ['a clone admits no other data', true, [empty, restored, returning], [true, true, false]],
-  ['nobody new passes once the original is known', false, [running, returning, empty], [false, false, false]],
-  ['the fence opens once the original has merged', false, [running, restored, empty], [false, true, true]],
-])('%s', async (_, isClone, peers, expected) => {
+const stranded = { ...returning, lacksPeers: true }
+const member = (id: string) => ({ id, address: `${id}:1` }) as MemberView
+
+function createFence(answers: (History | undefined)[], { isClone = false, others = [] as string[] }) {
   const marker = encodeRestoreMarker('0'.repeat(16), { backupWallMs: 50, restoredWallMs: 100, members: [], isClone })
   const deps = { config: { rejoin: false }, rules: { get: () => marker }, logger: { error() {} } }
-  const fence = new RestoreFence(deps as RestoreFenceDeps, { own: () => restored, ask: async () => peers.shift() })
-  for (const admits of expected) expect(await fence.admits({ id: 'a', address: 'a:1' } as MemberView)).toBe(admits)
+  const histories = { own: () => restored, ask: async () => answers.shift(), livePeers: () => others.map(member) }
+  return new RestoreFence(deps as RestoreFenceDeps, histories)
+}
+
+test.each([
+  ['a recovery admits returning and empty nodes', false, [returning, empty, undefined], ['admit', 'admit', 'refuse']],
+  ['a clone admits no other data', true, [empty, restored, returning], ['admit', 'admit', 'refuse']],
+  ['nobody new passes once the original is known', false, [running, returning, empty], ['refuse', 'refuse', 'refuse']],
+  ['the fence opens once the original has merged', false, [running, restored, empty], ['refuse', 'admit', 'admit']],
+  ['only a returning node needs its peers', false, [stranded, { ...empty, lacksPeers: true }], ['quarantine', 'admit']],
+])('%s', async (_, isClone, peers, expected) => {
+  const fence = createFence(peers, { isClone })
+  for (const kind of expected) expect(await fence.judge(member('a'))).toMatchObject({ kind })
+})
+
+test.each([
+  ['was down too', 'admit', ['b'], returning],
+  ['was running', 'refuse', ['b'], running],
+  ['does not answer', 'quarantine', ['b'], undefined],
+  ['is unknown here', 'quarantine', [], returning],
+])("if a returning node's peer %s: %s", async (_, kind, others, answer) => {
+  const fence = createFence([{ ...returning, peers: 2 }, answer], { others })
+  expect(await fence.judge(member('a'))).toMatchObject({ kind })
 })

@@ -22,11 +22,16 @@ export interface History {
   readonly restoredWallMs: number
   /** The ID of the backup, if the node runs with `--restore`. */
   readonly restoreOption: string | null
+  readonly root?: string
+  /** How many live peers the node has. */
+  readonly peers?: number
+  /** True if a member or a seed is unreachable. It may have been serving outside of `periods`. */
+  readonly lacksPeers?: boolean
 }
 
 export interface HistoriesDeps {
-  readonly config: Pick<Config, 'restore'>
-  readonly mesh: Pick<Mesh, 'membership' | 'questions'>
+  readonly config: Pick<Config, 'rejoin' | 'restore'>
+  readonly mesh: Pick<Mesh, 'hasSilentSeed' | 'membership' | 'questions'>
   readonly rules: Pick<Collection, 'get' | 'root'>
   readonly now: () => Now
 }
@@ -44,13 +49,17 @@ export class Histories {
   }
 
   own(): History {
-    const { rules, config, now } = this.#deps
+    const { rules, config, mesh, now } = this.#deps
+    const hasDeadMember = mesh.membership.members().some(({ state }) => state === 'dead')
     return {
       periods: this.#uptime.list(now().wallMs),
       isServing: this.#uptime.isServing,
       isEmpty: rules.root() === emptyRoot,
       restoredWallMs: readRestoreMarker(rules)?.restoredWallMs ?? 0,
       restoreOption: config.restore && (rules.get(restoreMarkerKey)?.stamp.slice(-16) ?? null),
+      root: rules.root(),
+      peers: this.livePeers().length,
+      lacksPeers: !config.rejoin && (hasDeadMember || mesh.hasSilentSeed()),
     }
   }
 

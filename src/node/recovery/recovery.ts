@@ -7,6 +7,7 @@ import type { Address, MemberView } from '../../replica/ports.ts'
 import { readRestoreMarker } from '../../replica/restore-marker.ts'
 import type { ClusterUptime, OutageRepair } from '../feature.ts'
 import { Histories, type HistoriesDeps } from './histories.ts'
+import { Quarantine, type QuarantineDeps } from './quarantine.ts'
 import { RestoreFence, type RestoreFenceDeps } from './restore-fence.ts'
 import type { UptimeFile } from './uptime-file.ts'
 
@@ -15,14 +16,15 @@ const recheckMs = 2_000
 /** A process that has not run for this long was suspended, not just busy. */
 const suspendedMs = 15_000
 
-export type RecoveryDeps = HistoriesDeps & RestoreFenceDeps & { readonly file: UptimeFile }
+export type RecoveryDeps = HistoriesDeps & QuarantineDeps & RestoreFenceDeps & { readonly file: UptimeFile }
 
 /**
  * Works out with the peers when the whole cluster was down (docs/decisions/080). Invariants:
- * 1. A new peer exchanges no data before it has passed the `RestoreFence`.
+ * 1. A new peer gets no data before it has passed the `RestoreFence`.
  * 2. A pending repair runs before the node serves, and before a new peer gets the node's data.
  */
 export class Recovery implements ClusterUptime {
+  readonly quarantine: Quarantine
   readonly #deps: RecoveryDeps
   readonly #histories: Histories
   readonly #fence: RestoreFence
@@ -34,7 +36,11 @@ export class Recovery implements ClusterUptime {
     this.#deps = deps
     this.#histories = new Histories(deps, this.known)
     this.#fence = new RestoreFence(deps, this.#histories)
-    deps.mesh.membership.onMember(({ type, id }) => type !== 'up' && this.#histories.onGone(id))
+    this.quarantine = new Quarantine(deps)
+    deps.mesh.membership.onMember(({ type, id, address }) => {
+      this.quarantine.lift(address)
+      if (type !== 'up') this.#histories.onGone(id)
+    })
   }
 
   get known(): Uptime {
@@ -78,7 +84,7 @@ export class Recovery implements ClusterUptime {
   /** Call it when the node is ready, and after each change from then on: an empty node does not count as serving. */
   onServing(): void {
     const { rules, now } = this.#deps
-    if (this.known.isServing || this.#isWaking || rules.root() === emptyRoot) return
+    if (this.known.isServing || this.#isWaking || this.quarantine.reason() || rules.root() === emptyRoot) return
     this.known.startServing(now().wallMs)
     // For restored data, the outage began with the backup.
     const backupWallMs = readRestoreMarker(rules)?.backupWallMs
@@ -108,7 +114,11 @@ export class Recovery implements ClusterUptime {
   async checkPeer(address: Address, gone: AbortSignal): Promise<void> {
     while (!gone.aborted) {
       const member = this.#histories.livePeers().find((peer) => peer.address === address)
-      if (member && (await this.#fence.admits(member))) return void (await this.repair())
+      const verdict = member && (await this.#fence.judge(member))
+      if (gone.aborted) return
+      if (verdict?.kind === 'quarantine') await this.quarantine.impose(address, verdict.root)
+      else this.quarantine.lift(address)
+      if (verdict?.kind === 'admit') return void (await this.repair())
       await delay(recheckMs, undefined, { ref: false })
     }
   }
@@ -117,11 +127,13 @@ export class Recovery implements ClusterUptime {
   answer(question: unknown): unknown {
     // After a suspension, a question can arrive before the timer fires.
     this.tick()
-    return [this.#histories, ...this.#repairs].map((one) => one.answer(question)).find((one) => one !== undefined)
+    return [this.#histories, this.quarantine, ...this.#repairs]
+      .map((one) => one.answer(question))
+      .find((one) => one !== undefined)
   }
 
   hints(): readonly string[] {
-    return this.#fence.hints()
+    return [...this.#fence.hints(), ...this.quarantine.hints()]
   }
 
   #peers(): readonly MemberView[] {

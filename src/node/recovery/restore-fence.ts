@@ -1,8 +1,8 @@
 import type { Logger } from 'pino'
 import type { Config } from '../../config/config.ts'
 import type { Address, Collection, MemberView, NodeId } from '../../replica/ports.ts'
-import { readRestoreMarker } from '../../replica/restore-marker.ts'
-import type { Histories } from './histories.ts'
+import { type RestoreMarker, readRestoreMarker } from '../../replica/restore-marker.ts'
+import type { Histories, History } from './histories.ts'
 
 export interface RestoreFenceDeps {
   readonly config: Pick<Config, 'rejoin'>
@@ -10,36 +10,68 @@ export interface RestoreFenceDeps {
   readonly logger: Pick<Logger, 'error'>
 }
 
+export type Verdict =
+  | { readonly kind: 'admit' }
+  | { readonly kind: 'refuse' } // It belongs to the original cluster, or has not answered.
+  | { readonly kind: 'quarantine'; readonly root: string } // It was down, but its missing peers may have been running.
+
 /**
  * Keeps restored data out of a cluster that was never lost. Once it has met that cluster, it admits only nodes from the
  * same restore, because even an empty one may be the original's replacement.
  */
 export class RestoreFence {
   readonly #deps: RestoreFenceDeps
-  readonly #histories: Pick<Histories, 'ask' | 'own'>
+  readonly #histories: Pick<Histories, 'ask' | 'livePeers' | 'own'>
   readonly #originals = new Map<NodeId, Address>()
 
-  constructor(deps: RestoreFenceDeps, histories: Pick<Histories, 'ask' | 'own'>) {
+  constructor(deps: RestoreFenceDeps, histories: Pick<Histories, 'ask' | 'livePeers' | 'own'>) {
     this.#deps = deps
     this.#histories = histories
   }
 
-  async admits(member: MemberView): Promise<boolean> {
+  async judge(member: MemberView): Promise<Verdict> {
     const marker = readRestoreMarker(this.#deps.rules)
-    if (!marker?.restoredWallMs || this.#deps.config.rejoin || marker.members.includes(member.id)) return true
+    if (!marker?.restoredWallMs || this.#deps.config.rejoin || marker.members.includes(member.id))
+      return { kind: 'admit' }
+    const peer = await this.#question(member, marker)
+    if (peer && this.#isSameRestore(peer)) return { kind: 'admit' }
+    if (!peer || this.#originals.size > 0) return { kind: 'refuse' }
+    const isReturning =
+      !peer.isEmpty &&
+      peer.restoredWallMs < marker.restoredWallMs &&
+      peer.periods.some(([fromMs]) => fromMs <= marker.restoredWallMs)
+    if (!isReturning) return { kind: 'admit' }
+
+    // One node's downtime does not prove a disaster. Every node that it knows has to confirm it.
+    const others = this.#histories.livePeers().filter(({ id }) => id !== member.id)
+    const answers = await Promise.all(others.map((other) => this.#question(other, marker)))
+    if (this.#originals.size > 0) return { kind: 'refuse' }
+    const isConfirmed = !peer.lacksPeers && (peer.peers ?? 0) <= others.length + 1 && !answers.includes(undefined)
+    return isConfirmed ? { kind: 'admit' } : { kind: 'quarantine', root: peer.root ?? '' }
+  }
+
+  /** Returns a member's history, and notes whether it belongs to the original cluster. */
+  async #question(
+    member: MemberView,
+    { restoredWallMs, isClone, members }: RestoreMarker,
+  ): Promise<History | undefined> {
     const peer = await this.#histories.ask(member)
-    if (!peer) return false
-    const { restoredWallMs, restoreOption } = this.#histories.own()
-    // Nodes that share their settings each restore the backup when they start.
-    if (peer.restoredWallMs === restoredWallMs || (restoreOption && peer.restoreOption === restoreOption)) {
+    if (!peer || members.includes(member.id)) return peer
+    if (this.#isSameRestore(peer)) {
       // Another node has merged the two sides.
       if (this.#originals.has(member.id)) this.#originals.clear()
-      return true
+      return peer
     }
     const wasServing = peer.periods.some(([fromMs, untilMs]) => fromMs <= restoredWallMs && restoredWallMs <= untilMs)
     // Of two restored clusters, the later one decides.
-    if (marker.isClone ? !peer.isEmpty : wasServing && peer.restoredWallMs < restoredWallMs) this.#refuse(member)
-    return this.#originals.size === 0
+    if (isClone ? !peer.isEmpty : wasServing && peer.restoredWallMs < restoredWallMs) this.#refuse(member)
+    return peer
+  }
+
+  #isSameRestore(peer: History): boolean {
+    const { restoredWallMs, restoreOption } = this.#histories.own()
+    // Nodes that share their settings each restore the backup when they start.
+    return peer.restoredWallMs === restoredWallMs || (restoreOption !== null && peer.restoreOption === restoreOption)
   }
 
   isOriginal(id: NodeId): boolean {
