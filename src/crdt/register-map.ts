@@ -63,8 +63,16 @@ export class RegisterMap {
     return this.#entries.get(key)
   }
 
+  has(record: RegisterRecord): boolean {
+    const existing = this.#entries.get(record.key)
+    return existing !== undefined && compareRecords(record, existing) === 0
+  }
+
   /** Computes the hashes of the record if they are not `known`. */
-  merge(record: RegisterRecord, known?: RecordHashes): MergeOutcome {
+  merge(
+    record: RegisterRecord,
+    known: RecordHashes | undefined = record instanceof Entry ? record : undefined,
+  ): MergeOutcome {
     const existing = this.#entries.get(record.key)
     const before = existing?.record
     if (before !== undefined) {

@@ -35,6 +35,8 @@ export interface CollectionDeclaration {
   readonly format?: WriteFormat
   /** False while the node prepares a merged register, and does not serve it yet. Default: always true. */
   readonly isActive?: (registerKey: string) => boolean
+  /** Larger syncs are merged in steps of this size. Default: `registersAtOnceMax`. */
+  readonly recordsPerStep?: number
   /** Default: `lanProfile`. */
   readonly profile?: GossipProfile
 }

@@ -2,6 +2,7 @@ import { expect, test } from 'vitest'
 import { registersAtOnceMax } from '../../src/base/limits.ts'
 import { makeStamp, noStamp } from '../../src/crdt/stamp.ts'
 import { LargeWrites } from '../../src/replica/large-writes.ts'
+import { MergeQueue } from '../../src/replica/merge-queue.ts'
 import type { LocalWrite } from '../../src/replica/pending-writes.ts'
 import type { CollectionTimer } from '../../src/replica/ports.ts'
 import { BenchReplica } from './bench-replica.ts'
@@ -17,24 +18,22 @@ const writeOf = (id: number, count: number): LocalWrite => {
 test('large writes are merged one after the other, a piece in each turn', () => {
   const steps: unknown[] = []
   const timers: [CollectionTimer, number][] = []
-  const writes = new LargeWrites(
-    { setTimer: (timer, afterMs) => void timers.push([timer, afterMs]) },
-    {
-      // Every second register has lost to a newer write.
-      merge: (_, records, { id }) => {
-        steps.push([id, records.length, records[0]?.key])
-        return records.filter((__, i) => i % 2 === 0)
-      },
-      end: (_, { id }, inForce) => void steps.push([id, 'ends', inForce.length]),
+  const queue = new MergeQueue({ setTimer: (timer, afterMs) => void timers.push([timer, afterMs]) })
+  const writes = new LargeWrites(queue, {
+    // Every second register has lost to a newer write.
+    merge: (_, records, { id }) => {
+      steps.push([id, records.length, records[0]?.key])
+      return records.filter((__, i) => i % 2 === 0)
     },
-  )
-  writes.onTimer(now)
+    end: (_, { id }, inForce) => void steps.push([id, 'ends', inForce.length]),
+  })
+  queue.onTimer(now)
   expect(timers).toEqual([])
   const small = writeOf(3, registersAtOnceMax)
   expect(writes.takeLarge([writeOf(1, 2 * registersAtOnceMax), small])).toEqual([small])
   writes.takeLarge([writeOf(2, registersAtOnceMax + 1)])
   expect(timers).toHaveLength(1)
-  for (let turns = 0; turns < timers.length; turns++) writes.onTimer(now)
+  for (let turns = 0; turns < timers.length; turns++) queue.onTimer(now)
   expect(timers).toEqual(Array(4).fill([{ kind: 'merge' }, 0]))
   expect(steps).toEqual([
     [1, registersAtOnceMax, 'k0'],

@@ -20,7 +20,7 @@ const histories = fc.record({
 
 /** Returns the disk of a node after a stop. An earlier release leaves it without old tombstones. */
 function copyDisk(simulation: Simulation, node: SimNode, isEarlier: boolean): SimDisk {
-  node.rules.saveAll()
+  node.rules.saveAll(node.now())
   simulation.run(1_000)
   const disk = node.disk.snapshot()
   if (!isEarlier) return disk

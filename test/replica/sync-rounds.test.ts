@@ -61,7 +61,7 @@ function nodeAt(self: string, records: readonly RegisterRecord[] = [], forgotAtW
     {
       admit: (_, received) => [...received],
       absorb: (_, received) => received.filter((record) => map.merge(record).changed),
-      absorbAll: () => [],
+      absorbAll: (at, _, listener) => listener.onEnd(at),
       onRoot: (_, from, root) => void roots.push(`${from} ${root}`),
       onEnd: (_, session, outcome, news) => void ended.push([session.peer, outcome, news.length]),
     },

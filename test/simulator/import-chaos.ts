@@ -31,7 +31,9 @@ export interface ImportReport {
 export function runImportChaos(seed: number, nodes: number, durationMs: number): ImportReport {
   const replay = `npm run sim -- --imports --seed ${seed} --nodes ${nodes} --minutes ${durationMs / 60_000}`
   const logEntriesMax = seed % 2 === 0 ? 100_000 : 100
-  const simulation = new Simulation({ seed, nodes, replay, node: { logEntriesMax, format: writeFormat(compression) } })
+  const slowMerges = seed % 3 === 0 ? undefined : { recordsPerStep: 16, stepMs: seed % 3 === 1 ? 20 : 200 }
+  const node = { logEntriesMax, slowMerges, format: writeFormat(compression) }
+  const simulation = new Simulation({ seed, nodes, replay, node })
   const imports = new WholeImports(simulation)
   const faults = new Faults(simulation, new AcknowledgedWrites(simulation), faultsOfImports)
   simulation.run(durationMs)

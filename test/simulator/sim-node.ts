@@ -34,6 +34,8 @@ export interface NodeOptions {
   readonly profile?: GossipProfile
   /** The registers that become visible together. Default: each on its own. */
   readonly format?: WriteFormat
+  /** Makes even small syncs merge in steps, which take long enough for faults to strike in between. */
+  readonly slowMerges?: { readonly recordsPerStep: number; readonly stepMs: number }
   /** True if other machines can continue from a copy of the memory of these nodes. */
   readonly canBeCopied?: boolean
 }
@@ -147,8 +149,8 @@ export class SimNode {
     const effects = this.#effects(life)
     // The simulator's log contains arbitrary values instead of real entries.
     const retention = { ...rulesRetention({ ...this.#options, sha256: () => '' }), isGenuine: () => true }
-    const { profile, format } = this.#options
-    const rules = { name: 'rules', effects, retention, profile, format }
+    const { profile, format, slowMerges } = this.#options
+    const rules = { name: 'rules', effects, retention, profile, format, recordsPerStep: slowMerges?.recordsPerStep }
     const others = this.#options.hasUsage ? [usageCollection(this.#usageEffects(life))] : []
     const { address: self, id } = this
     const options: ReplicaOptions = { self, id, random: this.#random, effects, collections: [rules, ...others] }
@@ -212,8 +214,10 @@ export class SimNode {
       sendPacket: (to, packet) => this.#network.sendPacket(this.address, to, packet),
       sendBulk: (to, frame, isUrgent) => this.#network.sendBulk(this.address, to, frame, isUrgent),
       isSending: (to) => this.#network.isSending(this.address, to),
-      setTimer: (timer, afterMs) =>
-        this.#queue.after(afterMs, () => this.#do(life, () => this.running.onTimer(this.now(), timer))),
+      setTimer: (timer, afterMs) => {
+        const stepMs = timer.kind === 'merge' ? this.#options.slowMerges?.stepMs : undefined
+        this.#queue.after(stepMs ?? afterMs, () => this.#do(life, () => this.running.onTimer(this.now(), timer)))
+      },
       append: (records, notes) => {
         this.disk.append(records, notes)
         this.#unsynced.push('rules')

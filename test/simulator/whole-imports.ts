@@ -20,13 +20,17 @@ export class WholeImports {
   readonly counters = { imported: 0, deleted: 0, seen: 0 }
   readonly #simulation: Simulation
   readonly #views: NodeViews
+  /** The life in which a node has merged a part of a sync. A real node does not serve such parts. */
+  readonly #partial = new Map<SimNode, number>()
   #isStopped = false
 
   constructor(simulation: Simulation) {
     this.#simulation = simulation
     this.#views = new NodeViews(simulation.random)
     simulation.onEvent((node, event) => {
+      if (event.type === 'changed' && event.sync !== undefined) this.#partial.set(node, node.life)
       if (event.type === 'changed') this.#onChanged(node, event.keys)
+      if (event.type === 'merged' && this.#partial.delete(node)) this.#check(node, sizes)
     })
     this.#next()
   }
@@ -41,7 +45,9 @@ export class WholeImports {
       const { random, running } = this.#simulation
       const [node] = sample(random, running, 1)
       const size = unit(random) < largeRate ? sizes[2] : sizes[below(random, 2)]
-      if (node && !node.isPaused) this.#write(node, size as number)
+      // Covers what a restarted node has found on its disk.
+      for (const one of running) this.#check(one, sizes)
+      if (node && !node.isPaused && this.#partial.get(node) !== node.life) this.#write(node, size as number)
       this.#next()
     })
   }
@@ -64,9 +70,14 @@ export class WholeImports {
 
   #onChanged(node: SimNode, registerKeys: readonly string[]): void {
     this.#views.onChanged(node, registerKeys)
+    const changedSizes = sizes.filter((size) => registerKeys.some((key) => key.includes(prefixOf(size))))
+    this.#check(node, changedSizes)
+  }
+
+  #check(node: SimNode, checkedSizes: readonly number[]): void {
+    if (this.#partial.get(node) === node.life) return
     const { ruleset } = this.#views.of(node)
-    for (const size of sizes) {
-      if (!registerKeys.some((key) => key.includes(prefixOf(size)))) continue
+    for (const size of checkedSizes) {
       const editions = new Set(keysOf(size).map((key) => resultOf(ruleset, key)))
       this.counters.seen++
       if (editions.size === 1) continue

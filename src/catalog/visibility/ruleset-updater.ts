@@ -17,6 +17,12 @@ export interface RulesetUpdaterDeps extends Pick<ScheduleDeps, 'now' | 'delay'> 
   readonly yieldEvery: YieldEvery
 }
 
+/** A large change from peers, which is prepared once it is complete. */
+interface RemoteChange {
+  add(registerKeys: readonly string[]): void
+  complete(): void
+}
+
 /**
  * Applies replica changes to the ruleset and notifies listeners. Large changes are prepared in the background and
  * activated atomically, without blocking other changes.
@@ -36,7 +42,9 @@ export class RulesetUpdater {
    */
   readonly #staged = new Map<number, Map<string, RegisterValue>>()
   /** The registers of peers among them, by flag or segment. */
-  readonly #stagedRemote = new Map<number, ReadonlyMap<string | undefined, readonly string[]>>()
+  readonly #stagedRemote = new Map<number, Map<string | undefined, string[]>>()
+  /** The large sync whose parts are arriving. The replica merges one at a time. */
+  #openSync: RemoteChange | undefined
   #lastInForce = Promise.resolve()
   #isCompiling = false
   #root: string
@@ -88,11 +96,20 @@ export class RulesetUpdater {
       this.take(registerKeys)
       return
     }
-    // Ids of local writes are positive.
-    const write = --this.#lastRemote
-    this.#stagedRemote.set(write, Map.groupBy(registerKeys, findResource))
-    this.take(registerKeys, write)
-    void this.whole(write)
+    const change = this.#stageRemote()
+    change.add(registerKeys)
+    change.complete()
+  }
+
+  /** Takes a part of a large sync, which waits for `endSync`. */
+  takeSyncPart(registerKeys: readonly string[]): void {
+    this.#openSync ??= this.#stageRemote()
+    this.#openSync.add(registerKeys)
+  }
+
+  endSync(): void {
+    this.#openSync?.complete()
+    this.#openSync = undefined
   }
 
   /** Loads the stored registers at startup, without compiling. */
@@ -115,6 +132,21 @@ export class RulesetUpdater {
     if (!come) return undefined
     this.#lastInForce = this.#lastInForce.then(() => this.#deps.yieldEvery(this.#prepare(write, come)))
     return this.#lastInForce
+  }
+
+  #stageRemote(): RemoteChange {
+    // Ids of local writes are positive.
+    const write = --this.#lastRemote
+    const byResource = this.#stagedRemote.getOrInsert(write, new Map())
+    const { promise: completion, resolve: complete } = Promise.withResolvers<void>()
+    this.#staged.set(write, new Map())
+    this.#lastInForce = this.#lastInForce.then(() => completion)
+    void this.whole(write)
+    const add = (registerKeys: readonly string[]) => {
+      for (const key of registerKeys) byResource.getOrInsertComputed(findResource(key), () => []).push(key)
+      this.take(registerKeys, write)
+    }
+    return { add, complete }
   }
 
   #tell({ namespaces }: AppliedChange, wasPrepared: boolean): void {
@@ -171,6 +203,7 @@ export class RulesetUpdater {
   /** Waiting registers must not replace later values that are active. */
   #noteActive(value: RegisterValue): void {
     if (value.stamp > this.#newest) this.#newest = value.stamp
+    if (this.#staged.size === 0) return
     for (const come of this.#staged.values()) {
       const stored = come.get(value.key)
       // A register that the replica has forgotten has no stamp.

@@ -1,4 +1,11 @@
-import { isLogKey, parseLogKey, parseRegisterKey, registerKeyOf, resourceKey } from '../../base/register-keys.ts'
+import {
+  isLogKey,
+  parseLogKey,
+  parseRegisterKey,
+  partName,
+  registerKeyOf,
+  resourceKey,
+} from '../../base/register-keys.ts'
 import type { RegisterRecord } from '../../crdt/register.ts'
 import type { WriteFormat } from '../../replica/incomplete-writes.ts'
 import type { Compression } from '../audit-log/entry-form.ts'
@@ -9,6 +16,7 @@ import { replaces, revive } from './revive.ts'
 export function writeFormat(compression: Compression): WriteFormat {
   return {
     resourceOf,
+    hasReferences: (key) => !isLogKey(key) && resourceOf(key) !== undefined && !partName(key).startsWith('switch|'),
     replaces: (winner, origin) => replaces(winner, origin),
     revive: (winner, loser, together) =>
       revive(winner, loser, () => {

@@ -23,12 +23,16 @@ export interface PropagationDeps {
  */
 export function createPropagationMeter({ rules, now, sinceWallMs }: PropagationDeps): PropagationMeter {
   const listeners: ((tookMs: number) => void)[] = []
+  /** The writes that earlier parts of a large sync have already counted. */
+  const counted = new Set<string | undefined>()
   return {
     onEvent(event) {
+      if (event.type === 'merged') counted.clear()
       if (event.type !== 'changed' || event.local || listeners.length === 0) return
       const { wallMs } = now()
       const stamps = new Set(event.keys.map((key) => rules.get(key)?.stamp))
-      for (const stamp of stamps) {
+      for (const stamp of stamps.difference(counted)) {
+        if (event.sync !== undefined) counted.add(stamp)
         const writtenMs = stamp === undefined ? 0 : wallMsOf(stamp)
         if (writtenMs < sinceWallMs) continue
         for (const listener of listeners) listener(Math.max(0, wallMs - writtenMs))

@@ -12,7 +12,7 @@ import type { WriteFormat } from '../incomplete-writes.ts'
 import type { Address, CollectionTimer } from '../ports.ts'
 import type { Frame, SyncFrame } from '../wire/wire-fields.ts'
 import { frameBytesWanted } from './record-frames.ts'
-import { SyncSession } from './sync-session.ts'
+import { type Round, SyncSession } from './sync-session.ts'
 import { SyncTimeout } from './sync-timeout.ts'
 
 /** The result of a session. */
@@ -30,14 +30,23 @@ export type SyncOutcome =
   /** The peer has opened another session, which continues. */
   | 'yielded'
 
+/** How often a node that is merging tells the waiting peer that the session is still alive. */
+const keepAliveMs = 1_000
+
+export interface MergeListener {
+  /** `news` are the records that have changed the local state. */
+  onStep(news: readonly RegisterRecord[]): void
+  onEnd(now: Now): void
+}
+
 /** The functions that sessions need from the replica. */
 export interface SyncHost {
   /** Returns the records that are not damaged. */
   admit(now: Now, records: readonly RegisterRecord[]): RegisterRecord[]
   /** Merges records that need not wait for the end of the session. Returns those that changed the local state. */
   absorb(now: Now, records: readonly RegisterRecord[]): RegisterRecord[]
-  /** Does the same for everything that the peer has and this node lacks. */
-  absorbAll(now: Now, records: readonly RegisterRecord[]): RegisterRecord[]
+  /** Merges everything that the peer has and this node lacks, in several steps if it is a lot. */
+  absorbAll(now: Now, records: readonly RegisterRecord[], listener: MergeListener): void
   onRoot(now: Now, from: Address, root: string): void
   /** A session has ended. `news` contains its local changes. */
   onEnd(now: Now, session: SyncSession, outcome: SyncOutcome, news: readonly RegisterRecord[]): void
@@ -65,6 +74,8 @@ interface Running {
   isEarlierNewcomer: boolean
   /** The time of the last frame of either side, by the monotonic clock. */
   activeMs: number
+  /** Set once everything has arrived, and only the merge is left. */
+  isComplete?: true
 }
 
 /** Runs anti-entropy sessions: at most one that this node opened, plus `syncsServedMax` that peers opened. */
@@ -133,7 +144,7 @@ export class AntiEntropy {
     // The sender learns in its next session that it is behind.
     if (frame.records.length > 0 && this.#deps.horizon.isAheadOf(frame)) return
     const running = this.#find(from, frame.session) ?? (frame.round === 0 ? this.#serve(now, from, frame) : undefined)
-    if (running === undefined || frame.round !== running.session.round + 1) {
+    if (running === undefined || running.isComplete || frame.round !== running.session.round + 1) {
       if (running !== undefined) this.#deps.counters.add('frames_dropped_stale')
       this.#takeLate(now, from, frame)
       return
@@ -152,7 +163,7 @@ export class AntiEntropy {
     if (frame.round <= 1) this.#host.onRoot(now, from, frame.root)
     if (!frame.done) running.roots.add(frame.root)
     if (frame.onlyLog && frame.more && !session.hasQuestions) this.#joinEarly(now, running)
-    if (frame.done) this.#end(now, running, 'done', frame.root)
+    if (frame.done) this.#conclude(now, running, frame.root)
     else if (frame.goesOn) this.#armTimeout(session)
     else this.#speak(now, running)
   }
@@ -206,14 +217,35 @@ export class AntiEntropy {
    * Everything except the log has arrived, so a new node can evaluate. Others need the log to merge a deletion with
    * their own data, see `WriteFormat.revive`.
    */
-  #joinEarly(now: Now, { session, news }: Running): void {
+  #joinEarly(now: Now, running: Running): void {
+    const { session } = running
     if (!this.#isNew || !this.#isJoining || session.isWithholding || session.received === 0) return
     const { gathered } = session
     // The node has written or received these flags since its start.
     if (gathered.some(({ key, value }) => value === null && this.#deps.map.get(key)?.value)) return
     this.#isJoining = false
-    for (const record of this.#host.absorbAll(now, gathered)) news.push(record)
-    this.#deps.effects.emit({ type: 'synced', with: session.peer, received: session.received, sent: session.sent })
+    this.#absorbAll(now, running, () => this.#emitSynced(session))
+  }
+
+  #absorbAll(now: Now, running: Running, onEnd: MergeListener['onEnd']): void {
+    const onStep: MergeListener['onStep'] = (news) => {
+      for (const record of news) running.news.push(record)
+    }
+    this.#host.absorbAll(now, running.session.gathered, { onStep, onEnd })
+  }
+
+  #emitSynced({ peer, received, sent }: SyncSession): void {
+    this.#deps.effects.emit({ type: 'synced', with: peer, received, sent })
+  }
+
+  /** Call it after each step of a large merge. Peers that are waiting for our last frame would time out otherwise. */
+  keepAlive(now: Now): void {
+    for (const running of [this.#opened, ...this.#served.values()]) {
+      if (!running?.isComplete || running.session.endedByPeer) continue
+      if (now.monotonicMs - running.activeMs < keepAliveMs) continue
+      running.activeMs = now.monotonicMs
+      this.#send(now, running, { ...running.session.next(), done: false, more: true, onlyLog: false }, true)
+    }
   }
 
   onBusy(now: Now, from: Address, id: number): void {
@@ -222,7 +254,7 @@ export class AntiEntropy {
 
   onTimeout(now: Now, { peer, session, round }: Extract<CollectionTimer, { kind: 'sync-timeout' }>): void {
     const running = this.#find(peer, session)
-    if (running === undefined || running.session.round !== round) return
+    if (running === undefined || running.isComplete || running.session.round !== round) return
     if (this.#deps.effects.isSending(peer)) {
       this.#armTimeout(running.session)
       return
@@ -283,62 +315,89 @@ export class AntiEntropy {
 
   #speak(now: Now, running: Running): void {
     const { session } = running
-    const { id, peer } = session
     session.onSpeak(now.monotonicMs)
     for (let room = session.roundBytes; ; ) {
       const bytes = Math.min(frameBytesWanted, room)
       const said = session.next(bytes)
+      if (said.done) break
       room -= bytes
       // Peers merge one frame while the next is on its way.
       const goesOn = room > 0 && session.hasOnlyRecords
-      const round = ++session.round
-      this.#deps.counters.add('sync_records_sent', said.records.length)
-      const forgotAtWallMs = this.#deps.horizon.toWire(now, running.isEarlierNewcomer)
-      // The peer then has the same.
-      if (said.done) this.#end(now, running, 'done')
-      // The last frame would tell the peer that this node has merged its records.
-      if (said.done && session.isWithholding) return
-      const root = said.done ? this.#deps.map.root() : session.state.root
-      const state = { root, wallMs: wireWallMs(now), forgotAtWallMs }
-      this.#deps.outbox.sendFrame(peer, {
-        kind: 'sync',
-        session: id,
-        round,
-        ...state,
-        ...said,
-        goesOn,
-        isJoining: this.#isJoining,
-      })
+      this.#send(now, running, said, goesOn)
       if (goesOn) continue
-      if (!said.done) this.#armTimeout(session)
+      this.#armTimeout(session)
       return
     }
+    this.#conclude(now, running)
+  }
+
+  #send(
+    now: Now,
+    running: Running,
+    said: Round,
+    goesOn: boolean,
+    forgotAtWallMs = this.#horizonToSend(now, running),
+  ): void {
+    const { session } = running
+    this.#deps.counters.add('sync_records_sent', said.records.length)
+    this.#deps.outbox.sendFrame(session.peer, {
+      kind: 'sync',
+      session: session.id,
+      round: ++session.round,
+      root: said.done ? this.#deps.map.root() : session.state.root,
+      wallMs: wireWallMs(now),
+      forgotAtWallMs,
+      ...said,
+      goesOn,
+      isJoining: this.#isJoining,
+    })
+  }
+
+  #horizonToSend(now: Now, { isEarlierNewcomer }: Running): number {
+    return this.#deps.horizon.toWire(now, isEarlierNewcomer)
   }
 
   #armTimeout({ id, peer, round }: SyncSession): void {
     this.#deps.effects.setTimer({ kind: 'sync-timeout', peer, session: id, round }, this.#timeout.ms)
   }
 
-  /** `theirRoot` is the root of the peer after the session, if it has sent the last frame. */
-  #end(now: Now, running: Running, end: SyncOutcome, theirRoot?: string): void {
-    const { session, news, roots, theirHorizonMs } = running
-    const isSettled = this.#deps.map.root() === session.state.root
+  /** Merges what has arrived, and ends the session. `theirRoot` is set if the peer has sent the last frame. */
+  #conclude(startedAt: Now, running: Running, theirRoot?: string): void {
+    const { map, counters, horizon } = this.#deps
+    const { session, roots } = running
+    const isSettled = map.root() === session.state.root
+    const forgotAtWallMs = this.#horizonToSend(startedAt, running)
     session.endedByPeer = theirRoot !== undefined
-    let outcome = end === 'done' && roots.size > 1 ? 'unsettled' : end
-    if (outcome === 'done' && session.isWithholding) outcome = this.#judge(now, running)
+    running.isComplete = true
+    map.release(session.state)
+    const end = (now: Now, outcome: SyncOutcome) => {
+      this.#end(now, running, outcome)
+      // The last frame tells the peer that this node has merged its records.
+      if (!session.endedByPeer && !session.isWithholding)
+        this.#send(now, running, session.next(), false, forgotAtWallMs)
+    }
+    if (roots.size > 1) end(startedAt, 'unsettled')
+    else if (session.isWithholding) end(startedAt, this.#judge(startedAt, running))
+    else
+      this.#absorbAll(startedAt, running, (now) => {
+        this.#isJoining = false
+        counters.add('syncs_completed')
+        horizon.advanceTo(running.theirHorizonMs)
+        this.#emitSynced(session)
+        // The peer has left or started over during the merge.
+        if (this.#find(session.peer, session.id) !== running) return
+        // Without other changes meanwhile, the peer has the same as this node. After a long merge, there is no telling.
+        const [lastRoot = ''] = roots
+        if (now === startedAt) this.#host.onRoot(now, session.peer, theirRoot ?? (isSettled ? map.root() : lastRoot))
+        end(now, 'done')
+      })
+  }
+
+  #end(now: Now, running: Running, outcome: SyncOutcome): void {
+    const { session, news } = running
     this.#deps.map.release(session.state)
     if (running === this.#opened) this.#opened = null
     else this.#served.delete(session.peer)
-    if (outcome === 'done') {
-      this.#isJoining = false
-      for (const record of this.#host.absorbAll(now, session.gathered)) news.push(record)
-      this.#deps.counters.add('syncs_completed')
-      this.#deps.horizon.advanceTo(theirHorizonMs)
-      this.#deps.effects.emit({ type: 'synced', with: session.peer, received: session.received, sent: session.sent })
-      // Without other changes meanwhile, the peer has the same as this node.
-      const [lastRoot = ''] = [...roots].slice(-1)
-      this.#host.onRoot(now, session.peer, theirRoot ?? (isSettled ? this.#deps.map.root() : lastRoot))
-    }
     this.#host.onEnd(now, session, outcome, news)
   }
 }

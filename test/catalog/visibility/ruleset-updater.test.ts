@@ -1,3 +1,4 @@
+import { setImmediate } from 'node:timers/promises'
 import { expect, test } from 'vitest'
 import { RulesetUpdater } from '../../../src/catalog/visibility/ruleset-updater.ts'
 import { parseFlag } from '../../../src/evaluation/compile/check/parse.ts'
@@ -49,4 +50,24 @@ test('a large change is prepared with its own values, also if the next one arriv
   merge(edition(1))
   await expect.poll(() => seen.has('2')).toBe(true)
   expect([...seen]).toEqual(['1', '2'])
+})
+
+test('the parts of a sync take effect together', async () => {
+  const ruleset = createRuleset()
+  const registers = new Map(edition(1).map((value) => [value.key, value]))
+  const feed = new RulesetUpdater({
+    collection: { getLazy: (key) => registers.get(key) as never, root: () => '0000' },
+    ruleset,
+    yieldEvery: pauseWith(() => undefined),
+    now: () => ({ monotonicMs: 0, wallMs: 0 }),
+    delay: async () => undefined,
+  })
+  const keys = [...registers.keys()]
+  feed.takeSyncPart(keys.slice(0, 30))
+  const flagsWhenActive = feed.activation()?.then(() => ruleset.size().flags)
+  await setImmediate()
+  feed.takeSyncPart(keys.slice(30))
+  expect([ruleset.size().flags, keys.some((key) => feed.isActive(key))]).toEqual([0, false])
+  feed.endSync()
+  expect(await flagsWhenActive).toBe(300)
 })
