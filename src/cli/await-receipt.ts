@@ -12,6 +12,7 @@ import { ago } from './output/ago.ts'
 type Receipt = ApiResponse<'reach'>
 
 const askEveryMs = 200
+export const defaultTimeoutMs = 30_000
 /** Rejected because of too many requests. Higher ones report that the node cannot answer now. */
 const tooManyRequests = 429
 const unitMs: Readonly<Record<string, number>> = { ms: 1, s: 1_000, m: 60_000 }
@@ -100,7 +101,9 @@ async function awaitReceipt(
     // The node learns of a later write a moment after the node that has made it.
     const isReplaced = nodesAgainst(reach, awaited.enabled) > 0 && reach.switch?.replacedBy !== undefined
     const isConfirmed = isComplete(reach, performance.now() - sinceMs)
-    const isOver = isConfirmed || isReplaced || performance.now() - sinceMs >= timeoutMs
+    // The default is shorter than the time that clients get after a restore.
+    const isExtended = timeoutMs === defaultTimeoutMs && reach.reconnectingForMs !== undefined
+    const isOver = isConfirmed || isReplaced || (performance.now() - sinceMs >= timeoutMs && !isExtended)
     if (terminal.watched) {
       if (drawn > 0) terminal.err(`\x1b[${drawn}A\x1b[J`)
       const lines = isOver ? [] : text.trimEnd().split('\n')
@@ -113,7 +116,8 @@ async function awaitReceipt(
   }
 }
 
-function isComplete({ nodes, clients, lost }: Receipt, waitedMs: number): boolean {
+function isComplete({ nodes, clients, lost, reconnectingForMs }: Receipt, waitedMs: number): boolean {
+  if (reconnectingForMs !== undefined) return false
   // Nodes eventually stop counting a client that a proxy has cut off, but that does not confirm the change.
   if (lost?.lastCutOffMs !== undefined && lost.lastCutOffMs < waitedMs) return false
   return nodes.reached === nodes.total && clients.confirmed === clients.total
@@ -216,6 +220,8 @@ function describe(reach: Receipt, { enabled, isPartial }: Change, times: Times):
   const named = formerClients.reduce((sum, { count }) => sum + count, waitingFor.clients.length)
   const hidden = clients.total - clients.confirmed - named
   if (hidden > 0) missing.push(`${counted.format(hidden)} more clients`)
+  if (reach.reconnectingForMs !== undefined)
+    missing.push(`clients to reconnect after the restore (${Math.ceil(reach.reconnectingForMs / 1_000)} more s)`)
   return `${rows.join('')}${missing.length > 0 ? `waiting for: ${missing.join(', ')}\n` : ''}`
 }
 

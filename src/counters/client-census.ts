@@ -9,7 +9,7 @@ const kind = 'clients'
 /** Maximum groups of a node. Further clients count for all namespaces, because clients can invent environments. */
 const groupsMax = 50
 /** Clients return within a multiple of this time. `FlagsClient` waits up to 30 s between attempts. */
-const returnStepMs = 35_000
+export const returnStepMs = 35_000
 /** A group is published again if it has grown, or has shrunk below this share. */
 const shrunkShare = 0.9
 

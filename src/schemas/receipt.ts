@@ -81,6 +81,9 @@ export const receipt = z.object({
     })
     .optional()
     .describe('The result: a later version can turn the flag on or off again. Missing at nodes of earlier releases'),
+  reconnectingForMs: count
+    .optional()
+    .describe('Set right after a restore, while clients that no node knows about may still be reconnecting'),
   waitingFor: z.object({
     nodes: z.array(
       z.object({

@@ -64,6 +64,15 @@ test('a restore reaches all nodes, and can be repeated until a returning node br
   expect(await run(second, 'restore-backup', file)).toMatchObject(failure('later changes'))
 })
 
+test('--wait gives clients time to reconnect after a restore', async () => {
+  const [{ file }, node] = await Promise.all([backUp(), start()])
+  expect(await run(node, 'import', file)).toMatchObject(failure('use flags-mesh restore-backup'))
+  await run(node, 'restore-backup', file)
+  const out = expect.stringContaining('waiting for: clients to reconnect')
+  expect(await run(node, 'off', 'f0', '--wait', '--timeout', '1s')).toMatchObject({ code: 1, out })
+  expect(await run(node, 'off', 'f0', '--wait')).toMatchObject({ code: 0 })
+})
+
 test('only one of two simultaneous restores takes effect', async () => {
   const [a, b, [first, second]] = await Promise.all([backUp(1), backUp(2), startPair()])
   const statuses = await Promise.all([upload(first, readFileSync(a.file)), upload(second, readFileSync(b.file))])

@@ -9,7 +9,10 @@ export async function readText(
   { mayBeEmpty = false, workbookAdvice = 'save it as UTF-8' } = {},
 ): Promise<string> {
   const name = sourceName(file)
-  const decoded = decodeText(file === '-' ? await buffer(process.stdin) : read(file))
+  const bytes = file === '-' ? await buffer(process.stdin) : read(file)
+  if (Buffer.from(bytes.subarray(0, 16)).toString() === 'SQLite format 3\0')
+    throw new CommandError(`${name} is a database, not text. To restore a backup, use flags-mesh restore-backup.`)
+  const decoded = decodeText(bytes)
   if ('fault' in decoded) {
     const advice = decoded.fault.includes('workbook') ? workbookAdvice : 'save it as UTF-8'
     throw new CommandError(`${name} ${decoded.fault}: ${advice}, and try again.`)

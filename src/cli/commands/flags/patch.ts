@@ -3,7 +3,7 @@ import { parseList } from '../../../base/text/list-text.ts'
 import { UsageError } from '../../../config/option-parser.ts'
 import type { Flag, FlagType } from '../../../evaluation/model/model.ts'
 import { definitionRegisterSchema } from '../../../evaluation/model/schema.ts'
-import { parseTimeout, printReceipt } from '../../await-receipt.ts'
+import { defaultTimeoutMs, parseTimeout, printReceipt } from '../../await-receipt.ts'
 import { pathOf } from '../../connection/api-client.ts'
 import { editFlags } from '../../connection/edit-flags.ts'
 import { addConnectionOptions, reasonOption, type Session, type Start } from '../../connection/session.ts'
@@ -35,7 +35,11 @@ export function editing(program: Command, name: string, description: string): Co
     .description(description)
     .addOption(reasonOption())
     .addOption(new Option('--wait', 'wait until the change reaches all nodes and connected clients').conflicts('at'))
-    .option('--timeout <time>', 'maximum time for --wait, such as 30s', parseTimeout, 30_000)
+    .addOption(
+      new Option('--timeout <time>', 'maximum time for --wait')
+        .argParser(parseTimeout)
+        .default(defaultTimeoutMs, '30s'),
+    )
 }
 
 /** `set` and `tag`, which change one flag or several in one write. */

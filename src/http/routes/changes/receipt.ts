@@ -4,11 +4,13 @@ import { clientsNamedMax } from '../../../base/limits.ts'
 import { nodeTime } from '../../../base/node-time.ts'
 import { runAtOnce } from '../../../base/pauses/steps.ts'
 import type { Catalog } from '../../../catalog/ports.ts'
+import { returnStepMs } from '../../../counters/client-census.ts'
 import { isOnAt } from '../../../evaluation/compile/time/schedule.ts'
 import { defaultEnvironment, settingsIn } from '../../../evaluation/model/effective-settings.ts'
 import type { FlagDefinition } from '../../../evaluation/model/model.ts'
 import { isOlder } from '../../../evaluation/model/version-order.ts'
 import type { ReceiptQuestion } from '../../../receipts/receipt.ts'
+import { readRestoreMarker } from '../../../replica/restore-marker.ts'
 import { type NodeReceipt, nodeReceipt, type receipt } from '../../../schemas/receipt.ts'
 import { reading } from '../../access/access.ts'
 import { addWarning } from '../../add-warning.ts'
@@ -101,11 +103,14 @@ export function receiptRoute(
         ...others.map((member) => ask(member, question)),
         ...uncounted,
       ])
+      const restoredMs = readRestoreMarker(catalog.registers.collection)?.restoredWallMs ?? 0
+      const sinceRestoreMs = Math.abs(nodeTime.wallMs() - restoredMs)
       return {
         key,
         namespace,
         version,
         ...summaryOf(all, stopped, permissions.authors),
+        ...(sinceRestoreMs < returnStepMs && { reconnectingForMs: Math.ceil(returnStepMs - sinceRestoreMs) }),
         switch: switchOf(catalog, question, all, permissions.authors),
       }
     },
