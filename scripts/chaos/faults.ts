@@ -62,7 +62,7 @@ export const faults: readonly Fault[] = [
   },
   { key: 'loss', name: `${lossPercent} % packet loss`, needsNetwork: true, strike: loss },
   { key: 'narrow', name: `${narrowKbit / 1_000} Mbit/s between all nodes`, needsNetwork: true, strike: narrow },
-  { key: 'author', name: 'pause of the author of an import', needsNetwork: false, strike: pauseAuthor },
+  { key: 'author', name: 'importing node paused', needsNetwork: false, strike: pauseAuthor },
   { key: 'slow', name: `uplink of ${slowKbit} kbit/s`, needsNetwork: true, strike: slow },
 ]
 

@@ -9,7 +9,7 @@ const streamCount = count(streams.streams + 1)
 /** The time of one evaluation without HTTP. */
 export function inProcessTable(): string {
   const { 'bulk over 1,000 flags': _bulk, ...single } = evaluation.nanoseconds
-  const labels = ['One variation for all', 'Ten rules', 'A percentage', 'A segment of 10,000 ids']
+  const labels = ['A fixed variation', 'Ten rules', 'A percentage', 'A segment of 10,000 ids']
   return tableOf([
     ['Flag', 'In a node', 'In the TypeScript client'],
     ...Object.values(single).map((row, index) => [
@@ -24,13 +24,13 @@ export function inProcessTable(): string {
 export function clientTimesTable(): string {
   return durationsTable([
     [`A change reaches all ${streamCount} streams on a node`, streams.allReceivedMs, 'streams'],
-    ['An evaluation at that node meanwhile', streams.evaluationMs, 'streams'],
+    ['Evaluation latency during the broadcast', streams.evaluationMs, 'streams'],
     ['99 % of their clients have confirmed the change', streams.confirmedMs, 'streams'],
-    ['The same for the first change after a start', { p50: streams.firstConfirmedMs }, 'streams'],
-    ['An evaluation during the confirmations', streams.confirmingEvaluationMs, 'streams'],
-    ['An evaluation at that node without changes', streams.idleEvaluationMs, 'streams'],
+    ['Confirmation of the first change after startup', { p50: streams.firstConfirmedMs }, 'streams'],
+    ['Evaluation latency during confirmations', streams.confirmingEvaluationMs, 'streams'],
+    ['Evaluation latency with idle streams', streams.idleEvaluationMs, 'streams'],
     [`One of ${count(failover.clients)} clients reconnects after a crash`, failover.killed.withoutStreamMs, 'failover'],
-    ['The same during a rolling restart', failover.restarted.withoutStreamMs, 'failover'],
+    ['A client reconnects during a rolling restart', failover.restarted.withoutStreamMs, 'failover'],
     ['First paint of the dashboard with 1,000 flags', page.firstPaintMs, 'page'],
     ['The dashboard is usable', page.interactiveMs, 'page'],
     ['It shows a change from another node', page.changeMs, 'page'],

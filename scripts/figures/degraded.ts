@@ -12,10 +12,13 @@ const columns: Readonly<Record<string, (row: Row) => string>> = {
   'Slowest write': (row) => seconds(row.slowestWriteMs),
 }
 
+const labels: Readonly<Record<string, string>> = { 'no-tcp': 'TCP blocked', 'two-empty': 'two empty nodes' }
+
 export function degradedTable(): string {
   const scenarios = Map.groupBy(
     results.rows,
-    ({ fault, importedFlags }) => `${fault}${importedFlags > 0 ? ', with import' : ''}`,
+    ({ fault, importedFlags }) =>
+      `${labels[fault] ?? fault.replace('-', ' ')}${importedFlags > 0 ? ', with import' : ''}`,
   )
   return tableOf([
     ['Fault', ...Object.keys(columns)],

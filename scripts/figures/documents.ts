@@ -7,7 +7,7 @@ import { growthTables, sizingTable } from './growth.ts'
 import { languagesTable } from './languages.ts'
 import { meshCostsTable, meshTimesTable } from './mesh.ts'
 import { operationsTable } from './operations.ts'
-import { latencyTable, nodeTable, nodeTimesTable, peersTable } from './performance.ts'
+import { latencyTable, nodeTable, peersTable } from './performance.ts'
 import { readmeFigures } from './readme.ts'
 import { crowdTable, regionsTable, scaleTable } from './scale.ts'
 import { shapesTable, sizesTable } from './shapes.ts'
@@ -20,7 +20,6 @@ import { importWaitTable, writeRateTable } from './write-queue.ts'
 /** The generated texts in documents. Each stands between the comments with its name. */
 export const documents: readonly { readonly path: string; readonly name: string; readonly text: () => string }[] = [
   { path: 'README.md', name: 'numbers', text: readmeFigures },
-  { path: 'docs/reference/performance.md', name: 'node times', text: nodeTimesTable },
   { path: 'docs/reference/performance.md', name: 'in process', text: inProcessTable },
   { path: 'docs/reference/performance.md', name: 'mesh times', text: meshTimesTable },
   { path: 'docs/reference/performance.md', name: 'turns', text: turnsTable },

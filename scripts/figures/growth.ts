@@ -7,7 +7,7 @@ const { companies, sizing, liveKbPerFlag } = growth
 export function sizingTable(): string {
   const rows = Object.values(sizing).sort((a, b) => a.flags - b.flags || a.memoryMb - b.memoryMb)
   return tableOf([
-    ['Flags', 'Stored size', 'Streams', 'Memory', 'Cores', 'Peak memory (RSS)', 'CPU time of a change', 'Full at'],
+    ['Flags', 'Stored size', 'Streams', 'Memory', 'Cores', 'Peak memory (RSS)', 'CPU time of a change', 'Capacity'],
     ...rows.map(({ flags, storedMb, clients, memoryMb, cores, peakMb, changeMs, full, ...row }) => [
       count(flags),
       megabytes(storedMb),

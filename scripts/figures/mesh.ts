@@ -7,7 +7,7 @@ import { durationsTable, figuresTable, megabytes } from './markdown.ts'
 export function meshTimesTable(): string {
   return durationsTable([
     [`A write reaches all ${propagation.nodes} nodes`, propagation.lastNodeMs, 'propagation'],
-    ['A new node has 10,000 flags, from its first contact', coldNode.fromContactMs, 'cold-node'],
+    ['Initial sync of 10,000 flags', coldNode.fromContactMs, 'cold-node'],
   ])
 }
 
@@ -19,8 +19,8 @@ export function meshCostsTable(): string {
       `${idle.cpuPercentOfACore.p50} % of a core`,
       'idle',
     ],
-    ['Its memory (RSS)', megabytes(idle.rssMb.p50), 'idle'],
-    ['Its memory with only its share of the common pages (PSS)', megabytes(idle.pssMb.p50), 'idle'],
-    ['Its gossip', `${(idle.gossipBytesSentPerSecond.p50 / 1_000).toFixed(1)} KB/s`, 'idle'],
+    ['Memory (RSS)', megabytes(idle.rssMb.p50), 'idle'],
+    ['Memory (PSS)', megabytes(idle.pssMb.p50), 'idle'],
+    ['Gossip traffic', `${(idle.gossipBytesSentPerSecond.p50 / 1_000).toFixed(1)} KB/s`, 'idle'],
   ])
 }

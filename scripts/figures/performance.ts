@@ -2,7 +2,7 @@ import halfLoad from '../../bench/results/half-load.json' with { type: 'json' }
 import peers from '../../bench/results/peers.json' with { type: 'json' }
 import start from '../../bench/results/start.json' with { type: 'json' }
 import writes from '../../bench/results/writes.json' with { type: 'json' }
-import { count, durationsTable, figuresTable, megabytes, ms, tableOf } from './markdown.ts'
+import { count, figuresTable, megabytes, ms, tableOf } from './markdown.ts'
 
 const routes = {
   get: '`GET /flags/:key/evaluate`',
@@ -69,25 +69,20 @@ export function peersTable(): string {
     ['CPU time per request', ...comparedRoutes.map((route) => routes[route])],
     row('Flags', 'a node'),
     ...peers.peers.map((peer) => row(nameOf(peer), peer.name)),
-    row('`node:net` that sends the same bytes', 'bare node:net'),
-    row('nginx that sends the same bytes', 'nginx with a file'),
+    row('`node:net`, static response', 'bare node:net'),
+    row('nginx, static response', 'nginx with a file'),
   ])
-}
-
-/** Lists how long requests wait at a busy node. */
-export function nodeTimesTable(): string {
-  return durationsTable([['An evaluation during an import of 10,000 flags', writes.evaluationMs, 'writes']])
 }
 
 /** Lists the other figures of a single node. */
 export function nodeTable(): string {
   const perSecond = ({ requestsPerSecond }: typeof writes.alone) => count(Math.round(requestsPerSecond))
   return figuresTable([
-    ['Writes to disk per second', perSecond(writes.alone), 'writes'],
-    ['The same under full evaluation load', perSecond(writes.duringEvaluation), 'writes'],
-    ['Start with 1,000 flags', ms(start.bundle.readyMs), 'start'],
-    ['CPU time of this start', ms(start.bundle.cpuMs), 'start'],
-    ['Memory (RSS) after this start', megabytes(start.bundle.rssMb), 'start'],
+    ['Writes per second, pinned to one core', perSecond(writes.alone), 'writes'],
+    ['Writes per second under full evaluation load', perSecond(writes.duringEvaluation), 'writes'],
+    ['Startup time with 1,000 flags', ms(start.bundle.readyMs), 'start'],
+    ['Startup CPU time', ms(start.bundle.cpuMs), 'start'],
+    ['Memory (RSS) after startup', megabytes(start.bundle.rssMb), 'start'],
     ['Median memory while 64 connections fetch 350 flags', megabytes(start.loadedRssMb.p50), 'start'],
     ['Peak memory under this load', megabytes(start.loadedRssMb.max), 'start'],
   ])

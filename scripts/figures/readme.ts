@@ -6,12 +6,12 @@ import { comparedServers, shareOfBest } from './performance.ts'
 
 /** Returns the headline figures of README.md. */
 export function readmeFigures(): string {
-  const [single, , bulk350] = shareOfBest()
+  const [, bulk5, bulk350] = shareOfBest()
   return tableOf([
     ['Figure', 'Measured'],
     [`A write reaches all ${propagation.nodes} nodes (median)`, ms(propagation.lastNodeMs.p50)],
-    [`Requests for one flag per CPU second, compared with ${comparedServers()}`, `${single} times`],
-    ['The same for 350 flags', `${bulk350} times`],
+    [`Throughput vs. ${comparedServers()}, 5 flags per request`, `${bulk5} times`],
+    [`Throughput vs. ${comparedServers()}, 350 flags per request`, `${bulk350} times`],
     ['Memory per node with 1,000 flags, after startup', `${Math.round(start.bundle.rssMb)} MB`],
     [
       `Failed evaluations and lost writes in ${chaos.minutes} minutes of crashes, partitions and packet loss on ${chaos.nodes} nodes`,

@@ -13,7 +13,7 @@ export function scaleTable(): string {
       'Packets per node and write',
       'Bytes per node and write',
       'Bytes per second when idle',
-      'Partitions agree after',
+      'Convergence after a partition',
     ],
     ...sizes.map((row) => [
       count(row.nodes),
@@ -29,7 +29,7 @@ export function scaleTable(): string {
 
 export function regionsTable(): string {
   return tableOf([
-    ['Mesh', 'Write visible on all, p50', 'p99', 'Datagrams between regions per write'],
+    ['Cluster', 'Write visible on all, p50', 'p99', 'Datagrams between regions per write'],
     ...scale.regions.map(({ nodes, regions, apartMs, lossRate, visibleMs, crossingsPerWrite }) => [
       `${nodes} nodes in ${regions} regions, ${apartMs} ms apart, ${100 * lossRate} % packet loss`,
       ms(visibleMs.p50),
@@ -46,10 +46,10 @@ export function crowdTable(): string {
   ]
   return tableOf([
     [`${crowd.nodes} processes on ${crowd.cores} cores`, 'Flags', 'Serf'],
-    row('All have started after', 'startedSeconds', ' s'),
-    row('All see each other after', 'formedSeconds', ' s'),
+    row('Time to start all nodes', 'startedSeconds', ' s'),
+    row('Time to form the cluster', 'formedSeconds', ' s'),
     row('Live nodes declared dead', 'falseDeaths', ''),
-    row('Share of the machine when idle', 'idlePercent', ' %'),
-    row('Half of them stand still for 15 s. All see each other again after', 'recoveredSeconds', ' s'),
+    row('Idle CPU usage', 'idlePercent', ' %'),
+    row('Recovery after pausing half of the nodes for 15 s', 'recoveredSeconds', ' s'),
   ])
 }

@@ -5,7 +5,7 @@ import { count, ms, tableOf } from './markdown.ts'
 export function turnsTable(): string {
   const medians = (sides: typeof turns.near) => sides.map(({ p50 }) => ms(p50))
   const rows = [
-    ['Writes with round robin', 'Without turns', 'Measured'],
+    ['Round-robin writes', 'Without turns', 'Measured'],
     [`Per second, 3 nodes and ${turns.callers} callers`, ...turns.throughput.perSecond.map(count)],
     ['Median time, 3 nodes', ...medians(turns.near)],
     ['Median time, 3 nodes with round trips of 40 ms', ...medians(turns.apart)],

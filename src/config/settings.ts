@@ -135,7 +135,7 @@ export const settings = {
   newMesh: setting(
     {
       default: 'false',
-      help: 'Start a new cluster without waiting for a seed to answer. Use it on the first node only.',
+      help: 'Start a new cluster without waiting for a seed to answer. Only use it if no silent seed has data.',
       mistakeIn: (text) =>
         readSwitch(text)
           ? 'is for the first start: after the loss of its disk, the node would answer without flags'

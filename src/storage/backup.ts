@@ -148,7 +148,7 @@ function checkHeader(path: string, name: string): void {
   if (id.readUInt32BE() !== backupId)
     throw unusable(
       `${name} is not a Flags backup.`,
-      'Unpack an archive first, and use flags-mesh import for an export.',
+      'If it is an archive, unpack it. If it is an export, use flags-mesh import.',
     )
 }
 

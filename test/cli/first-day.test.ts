@@ -119,7 +119,7 @@ test('delete, stale and usage name the services that use a flag', async () => {
   const secret = (await run('keys create orders-api --role evaluate --environment production')).out.trim()
   for (const user of ['ann', 'bob']) await as(secret, 'GET', `/flags/old-banner/evaluate?user_id=${user}`)
   expect((await run('stale')).out).toMatch(/^old-banner .* in the last minute +orders-api +remove its uses$/m)
-  expect((await run('usage old-banner')).out).toContain('The last one was in the last minute, by orders-api.')
+  expect((await run('usage old-banner')).out).toContain('Last evaluated in the last minute, by orders-api.')
   expect(await run('delete old-banner unused')).toMatchObject({
     code: 0,
     out: 'Deleted old-banner, unused.\n',

@@ -53,7 +53,7 @@ test('a stated profile wins over the variables of an administrator, also for AI 
   const allowed = await run(...change, 'staging')
   expect(allowed.out).toContain('checkout is on in staging.')
   expect(allowed.err).toBe(
-    'warning: used the key of the profile agent, not FLAGS_API_KEY\nwarning: used the URL of the profile agent, not FLAGS_URL. --url overrides both\n',
+    'warning: using the key from the profile agent, not FLAGS_API_KEY\nwarning: using the URL from the profile agent, not FLAGS_URL. --url overrides both\n',
   )
 })
 

@@ -15,7 +15,7 @@ test('status shows the releases, stops and changes of all namespaces', async () 
   const { out } = await run('status')
   expect(out).toMatch(/Stopped flags\n +billing\/pay +admin turned it off in production .*slow/)
   expect(out).toMatch(/Running releases\n +shop\/cart +production +On for 5% +25%/)
-  expect(out).toMatch(/Last changes\n.*billing\/pay/)
+  expect(out).toMatch(/Recent changes\n.*billing\/pay/)
   expect((await run('status -n shop')).out).not.toContain('billing')
 })
 

@@ -74,7 +74,7 @@ function learned({ status, text, headers }: Pick<ReceivedResponse, 'status' | 't
       .replaceAll(/,"servedForMs":\d+/g, '')
       .replaceAll(/"requestId":"[^"]*"/g, 'REQUEST')
       // Evaluations count since the time of the version.
-      .replaceAll(/(\d+ evaluations by |The event .{5,9} arrives, but no application has evaluated)[^"]*/g, 'LACKS')
+      .replaceAll(/(\d+ evaluations by |The event .{5,9} is arriving, but no application has evaluated)[^"]*/g, 'LACKS')
       // SDKs of LaunchDarkly need versions that are numbers.
       .replaceAll(/"(version|target|state|position)":(\d+|"[^"]*")/g, 'VERSION')
   // The audit log lists the entries of one write in a random order.

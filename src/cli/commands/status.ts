@@ -46,7 +46,7 @@ export function addStatusCommand(program: Command, start: Start): void {
           company.releases.map((one) => [nameOf(one), one.environment, one.now, one.next ?? '']),
         ),
         section('Waiting proposals', proposals.map(proposalRow)),
-        section('Last changes', changes.map(changeRow)),
+        section('Recent changes', changes.map(changeRow)),
         section('Nodes', nodeRows(mesh)),
         `Namespaces: ${company.namespaces.join(', ') || 'none'}\n`,
       ]

@@ -132,9 +132,9 @@ export async function openSession(
     onWrite: results.take.bind(results),
   }
   if (env.FLAGS_API_KEY && access.apiKey !== env.FLAGS_API_KEY)
-    warn(`used the key of the profile ${options.profile}, not FLAGS_API_KEY`)
+    warn(`using the key from the profile ${options.profile}, not FLAGS_API_KEY`)
   if (env.FLAGS_URL && options.url === undefined && access.urls !== env.FLAGS_URL)
-    warn(`used the URL of the profile ${options.profile}, not FLAGS_URL. --url overrides both`)
+    warn(`using the URL from the profile ${options.profile}, not FLAGS_URL. --url overrides both`)
   const scopeOf = (name: 'namespace' | 'environment', variable: string) => {
     const given = env[variable]
     const stored = profile?.[name]

@@ -84,7 +84,7 @@ export function addProposalCommands(program: Command, start: Start): void {
       proposals.command(name).description(description).argument('<id>', 'ID from flags-mesh proposals list'),
     )
 
-  withId('show', 'show the changes and opinions').action(
+  withId('show', 'show a proposal and its reviews').action(
     start(async ({ api, print, terminal }, id: string) => {
       const proposal = (await api.request({ method: 'GET', path: pathOf('proposals', id) })) as Proposal
       await print(proposal, () => describeProposal(proposal, terminal))

@@ -173,5 +173,5 @@ function endingRoutes(app: App, deps: ProposalResponseDeps): void {
 function requirePerson(request: FastifyRequest): Person {
   const person = personOf(request)
   if (person) return person
-  throw new FlagsError('FORBIDDEN', 'Only people who sign in can approve or decline, not API keys or CI jobs.')
+  throw new FlagsError('FORBIDDEN', 'API keys and CI jobs cannot review proposals. Sign in to approve or decline.')
 }

@@ -28,10 +28,10 @@ export function addPeopleCommands(program: Command, start: Start): void {
     .description('give a role to everyone whose claim has a value')
     .argument('<claim=value>', 'such as groups=platform or email=*@example.org; * is a wildcard')
     .addOption(new Option('--role <role>', 'what they may do').choices(roles).makeOptionMandatory())
-    .option('-n, --namespace <names...>', 'the only namespaces')
-    .option('-e, --environment <names...>', 'the only environments')
+    .option('-n, --namespace <names...>', 'restrict the grant to these namespaces')
+    .option('-e, --environment <names...>', 'restrict the grant to these environments')
     .option('--issuer <url>', 'for CI jobs: the issuer of their tokens')
-    .option('--reviewed', 'for CI jobs: their changes need no approval, because pull requests are the review')
+    .option('--reviewed', 'for CI jobs: their changes need no approval, because changes are reviewed in pull requests')
     .addOption(reasonOption())
   addConnectionOptions(allow).action(
     start(async ({ api, print }, text: string, options: AllowOptions) => {

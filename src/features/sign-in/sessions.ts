@@ -60,7 +60,7 @@ export function createSessions({ grants, endedSessions }: AccessRights, seals: S
       if (!session || rightsOf(session, nowMs)) return session
       const message = isOver(session, nowMs)
         ? 'This session has ended. Sign in again.'
-        : 'You no longer have access. Ask an administrator.'
+        : 'Your account has no access to this cluster. Ask an administrator.'
       throw new FlagsError('UNAUTHENTICATED', message)
     },
   }

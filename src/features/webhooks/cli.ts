@@ -56,7 +56,9 @@ export function addWebhookCommands(program: Command, start: Start): void {
       const { id, secret } = response as MadeWebhook
       // The secret goes to `out` alone, so that `> secret.txt` keeps it.
       await print(response, () => {
-        terminal.err(`Webhook ${id} receives ${event.join(', ')}; its secret, which is shown only once:\n`)
+        terminal.err(
+          `Webhook ${id} receives ${event.join(', ')}. Save its secret now, because it will not be shown again:\n`,
+        )
         return `${secret}\n`
       })
     }),

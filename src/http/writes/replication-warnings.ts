@@ -76,5 +76,5 @@ function lackingWarning(addresses: readonly string[], members: readonly MeshMemb
     const name = members.find((member) => member.address === address)?.name
     return name ? `${name} (${address})` : address
   })
-  return `${firstNames(names, namedMax)} did not confirm the change in time, and may still serve the former state`
+  return `${firstNames(names, namedMax)} did not confirm the change in time, and may still be serving the old value`
 }

@@ -14,7 +14,7 @@ test('administrators are warned before they remove their own access, and the log
   await page.click('Remove Group admins')
   await page.text('You lose your own access with this change.')
   await page.click('Remove my access')
-  await page.text('You no longer have access. Ask an administrator.')
+  await page.text('Your account has no access to this cluster. Ask an administrator.')
 })
 
 test('only changes of flags and segments have an Undo button', async () => {

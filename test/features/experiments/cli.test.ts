@@ -96,7 +96,7 @@ test('guards shows the evidence, and both commands say which data is missing', a
   await run('experiment', 'f', '--event', 'error')
   await as(adminKey, 'POST', '/track', { events: [{ event: 'error', context: { targetingKey: 'ann' } }] })
   for (const command of ['guards', 'experiment'])
-    expect((await run(command, 'f')).out).toContain('\nWarning: The event "error" arrives, but no application has')
+    expect((await run(command, 'f')).out).toContain('\nWarning: The event "error" is arriving, but no application has')
   await run('eval', 'f', '--user', 'ann')
   const { out } = await run('guards', 'f')
   expect(out).toMatch(

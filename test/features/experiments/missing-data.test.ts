@@ -67,7 +67,7 @@ test('an event that arrives for a flag without evaluations is named', async () =
   const bed = await createGuarded()
   await track(bed, 'purchase', 'ann')
   expect((await warningsOf(bed)).experiment).toEqual([
-    expect.stringMatching(/^The event "purchase" arrives, but no application has evaluated this flag/),
+    expect.stringMatching(/^The event "purchase" is arriving, but no application has evaluated this flag/),
   ])
 })
 
@@ -78,7 +78,7 @@ test('missing data names the event that no client sends, and the most similar on
   await track(bed, 'purchase', 'a user who did not evaluate the flag')
   expect(await warningsOf(bed)).toMatchObject({
     guards: ['No application reported the event "payment-failed" yet. Is it "payment_failed", which arrives?'],
-    experiment: [expect.stringMatching(/^The event "purchase" arrives, but not for users who evaluated the flag/)],
+    experiment: [expect.stringMatching(/^The event "purchase" is arriving, but not for users who evaluated the flag/)],
   })
   await track(bed, 'purchase', '1')
   await track(bed, 'payment-failed', '2')

@@ -53,7 +53,7 @@ test('a dry run and a declined question change nothing, and an event that arrive
   expect((await live('release pay --guard Error --dry-run')).err).toContain('Did you mean error?')
   expect((await live('release pay --guard crash --dry-run')).err).toContain('Applications report error.')
   expect((await live('release pay --guard error --steps 100 --dry-run')).out).toContain('needs a step below 100%')
-  expect((await live('release pay --dry-run')).err).toContain('no guard watches this release')
+  expect((await live('release pay --dry-run')).err).toContain('this release has no guard')
   const terminal = { ...recordingTerminal().terminal, confirm: async () => false }
   expect(await runCli(['release', 'pay', '-e', 'production'], env, async () => undefined, terminal)).toBe(1)
   expect(await rollout()).toBeUndefined()
@@ -115,6 +115,11 @@ test('a stopped release is listed first, and starts again only with --resume', a
   expect((await live('release search --resume')).code).toBe(0)
   expect([await steps('search'), (await rollout('search'))?.guards?.length]).toEqual([[25, 100], 1])
   expect((await live('rollouts')).out).not.toContain('stopped')
+  await run('create plain')
+  await live('rollout plain 5')
+  await live('on plain')
+  await live('off plain --hold')
+  expect((await live('rollouts')).out).toContain('After the fix: flags-mesh on plain -e production')
 })
 
 test('a release resumes with its own steps and interval, from the start if it was off', async () => {

@@ -133,7 +133,10 @@ test('a grant can be restricted, and removing it ends the session', async () => 
   expect((await node.as(token, 'GET', '/grants')).status).toBe(403)
   expect((await node.as(adminKey, 'DELETE', `/grants/${id}`)).status).toBe(204)
   const ended = await node.as(token, 'GET', '/flags?namespace=shop')
-  expect(ended).toMatchObject({ status: 401, json: { detail: 'You no longer have access. Ask an administrator.' } })
+  expect(ended).toMatchObject({
+    status: 401,
+    json: { detail: 'Your account has no access to this cluster. Ask an administrator.' },
+  })
 })
 
 test('a disabled person loses access within an hour', async () => {

@@ -48,7 +48,7 @@ export function addKeyCommands(program: Command, start: Start): void {
         .choices(alertActions)
         .default('off'),
     )
-    .option('--browser', 'create a browser key, which is safe to publish and never reveals user IDs')
+    .option('--browser', 'create a browser key, which hides lists of user IDs but lets visitors read the rules')
     .option('-n, --namespace <names...>', 'restrict the key to these namespaces (default with --browser: default)')
     .option('-e, --environment <names...>', 'restrict the key to these environments (default with --browser: default)')
     .option('--all-scopes', 'with --browser: valid for all namespaces and environments')
@@ -88,7 +88,9 @@ export function addKeyCommands(program: Command, start: Start): void {
         for (const { message } of made.warnings ?? []) warn(message)
         const limit = made.rateLimit ? `${made.rateLimit} requests per minute at each node` : 'no rate limit'
         const isAlert = made.role === 'alert'
-        terminal.err(`Key ${made.id}, ${limit}; its ${isAlert ? 'URL' : 'secret'}, which is shown only once:\n`)
+        terminal.err(
+          `Key ${made.id}, ${limit}. Save its ${isAlert ? 'URL' : 'secret'} now, because it will not be shown again:\n`,
+        )
         return isAlert ? `${api.url}/alerts/${made.secret}\n` : `${made.secret}\n`
       })
     }),

@@ -64,6 +64,8 @@ export function addLoginCommands(program: Command, start: Start, env: NodeJS.Pro
       const next =
         name === 'default' ? '' : use === false ? ` To use it, add --profile ${name}.` : ' Later commands use it.'
       terminal.out(`Logged in to ${url} as ${caller}, role ${role}.${source}${next}\n`)
+      if (use !== false && env.FLAGS_API_KEY && apiKey !== env.FLAGS_API_KEY)
+        terminal.err('warning: FLAGS_API_KEY overrides this login until you unset it\n')
     })
 
   addProfileCommands(program, env, terminal)

@@ -12,7 +12,7 @@ export function addBackupCommand(program: Command, start: Start): void {
   const command = program
     .command('backup')
     .argument('<file>', 'output file, which only its owner can read')
-    .description('save all flags, keys, people, settings and history, for restore-backup or serve --restore')
+    .description('back up all flags, keys, people, policies and history, for restore-backup or serve --restore')
   addConnectionOptions(command).action(
     start(async ({ api, print, terminal, warn }, file: string) => {
       if (file === '-') throw new UsageError('A backup is binary. Name a file, or /dev/stdout for a pipe.')

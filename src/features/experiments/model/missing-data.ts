@@ -132,7 +132,7 @@ function unexposed(events: Received['events'], { evaluations, clients }: Evaluat
   if (!arriving) return undefined
   return {
     missing: 'exposures',
-    message: `The event "${arriving.name}" arrives, but no application has evaluated this flag since its last change. Note that flagd providers do not report their evaluations.`,
+    message: `The event "${arriving.name}" is arriving, but no application has evaluated this flag since its last change. Note that flagd providers do not report their evaluations.`,
   }
 }
 
@@ -147,7 +147,7 @@ function silenceOf(event: Received['events'][number]): string | undefined {
     return `The event "${name}" arrives without a value, so its total is 0. Report the amount as "value".`
   if (hasSubjects) return undefined
   if (arrives)
-    return `The event "${name}" arrives, but not for users who evaluated the flag. Report it with the same context.`
+    return `The event "${name}" is arriving, but not for users who evaluated the flag. Report it with the same context.`
   return `No application reported the event "${name}" yet.${similar ? ` Is it "${similar}", which arrives?` : ''}`
 }
 

@@ -61,7 +61,7 @@ Example:
   $ flags-mesh release checkout --steps 5 25 50 100 --every 1h --min-users 100 --min-events 1 --guard error -e production
 
 A guard needs events: your service calls track('error', user) for each user who has an error, with or without the feature.
-If there are several environments, -e is required. flags-mesh rollouts follows the release.`
+If there are several environments, -e is required. Run flags-mesh rollouts to check its progress.`
 
 /** `release KEY`: turns a flag on, schedules its steps and adds its guards, in one write. */
 export function addReleaseCommand(program: Command, start: Start): void {
@@ -144,7 +144,7 @@ async function runRelease(session: Session, named: string, options: ReleaseOptio
   if (replaced !== undefined) warn(`this plan replaces the schedule of ${key}, whose next step is ${replaced}`)
   if (options.resume && !steps && !formerPace(log, environment, plan.variation))
     warn('the history has no earlier steps, so the plan uses the default ones. Choose others with --steps')
-  if (plan.guards.length === 0) warn('no guard watches this release. Add one, such as --guard error')
+  if (plan.guards.length === 0) warn('this release has no guard. Add one, such as --guard error')
   await warnOfEvents(
     session,
     environment,

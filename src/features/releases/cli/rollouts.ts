@@ -1,6 +1,8 @@
 import type { Command } from 'commander'
 import { describeNextStep, describeSettings, describeShares } from '../../../authoring/description/settings-text.ts'
+import { findRelease } from '../../../authoring/releases/plan.ts'
 import { releaseState } from '../../../authoring/releases/states.ts'
+import { printable } from '../../../base/text/printable.ts'
 import { environmentNames, warnOfUnknownEnvironment } from '../../../cli/connection/read-environments.ts'
 import { readAvailable } from '../../../cli/connection/read-optional.ts'
 import { readPages } from '../../../cli/connection/read-pages.ts'
@@ -81,9 +83,17 @@ function describeRollouts(listed: readonly ListedRollout[], flags: ReadonlyMap<s
       const next = nextText(flag, rollout)
       return [key, environment, describeSettings(flag, environment, Date.now()), next, guardsText(rollout)]
     })
-  const stops = listed.flatMap(({ key, environment, stop }) =>
-    stop ? `${stopSentence(stop)}\n${resumeAdvice(key, { namespace: session.namespace, environment })}\n\n` : [],
-  )
+  const stops = listed.flatMap(({ key, environment, stop }) => {
+    if (!stop) return []
+    const rollout = rolloutIn(flags.get(key) as Flag, environment)
+    const scope = { namespace: session.namespace, environment }
+    // Without a release to resume, that command would start one that goes up to 100%.
+    const advice =
+      findRelease(rollout) || rollout?.guards
+        ? resumeAdvice(key, scope)
+        : printable(`After the fix: flags-mesh on ${key}${scopeOptions(scope)}`)
+    return `${stopSentence(stop)}\n${advice}\n\n`
+  })
   const warnings = listed.flatMap(({ key, environment, warnings = [] }) =>
     warnings.map((warning) => `${key} in ${environment}: ${warning}`),
   )

@@ -39,7 +39,7 @@ function describeUsage(
     String(count),
     `${Number(((100 * count) / evaluations).toPrecision(3))} %`,
   ])
-  const last = lastEvaluatedAt === null ? '' : `The last one was ${lastEvaluated(lastEvaluatedAt)}`
+  const last = lastEvaluatedAt === null ? '' : `Last evaluated ${lastEvaluated(lastEvaluatedAt)}`
   const by = services.length > 0 ? `, by ${printable(services.join(', '))}` : ''
   return `${formatTable([['VARIATION', 'EVALUATIONS', 'SHARE'], ...rows])}${last}${by}.\n${notice}`
 }
