@@ -22,6 +22,8 @@ export interface History {
   readonly restoredWallMs: number
   /** The ID of the backup, if the node runs with `--restore`. */
   readonly restoreOption: string | null
+  /** True for 0.5.0 and earlier, whose history is a guess. */
+  readonly isOutdated?: boolean
   readonly root?: string
   /** How many live peers the node has. */
   readonly peers?: number
@@ -91,6 +93,13 @@ export class Histories {
     if (this.#current.has(id) || this.livePeers().find((peer) => peer.id === id)?.state !== 'alive') return undefined
     // In every release, a member's incarnation starts at the second in which its process did.
     const period: Period = [(incarnation + 1) * 1_000, Math.floor(now().wallMs)]
-    return { periods: [period], isServing: true, isEmpty: false, restoredWallMs: 0, restoreOption: null }
+    return {
+      periods: [period],
+      isServing: true,
+      isEmpty: false,
+      restoredWallMs: 0,
+      restoreOption: null,
+      isOutdated: true,
+    }
   }
 }

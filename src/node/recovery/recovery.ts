@@ -1,11 +1,14 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import type { Now } from '../../base/clock.ts'
+import { wallMsOf } from '../../base/register.ts'
 import { restoreMarkerKey } from '../../base/register-keys.ts'
 import type { Uptime } from '../../base/uptime.ts'
 import { emptyRoot } from '../../crdt/digest.ts'
+import type { RegisterRecord } from '../../crdt/register.ts'
 import type { Address, MemberView } from '../../replica/ports.ts'
 import { readRestoreMarker } from '../../replica/restore-marker.ts'
 import type { ClusterUptime, OutageRepair } from '../feature.ts'
+import { suspendMissedRelease } from '../restore/suspend-missed-release.ts'
 import { Histories, type HistoriesDeps } from './histories.ts'
 import { Quarantine, type QuarantineDeps } from './quarantine.ts'
 import { RestoreFence, type RestoreFenceDeps } from './restore-fence.ts'
@@ -29,6 +32,8 @@ export class Recovery implements ClusterUptime {
   readonly #histories: Histories
   readonly #fence: RestoreFence
   readonly #repairs: OutageRepair[] = []
+  /** The 0.5.0 nodes that have joined after a restore, and have not synced with this node yet. */
+  readonly #unrepaired = new Set<Address>()
   #lastTick: Now | undefined
   #isWaking = false
 
@@ -39,6 +44,7 @@ export class Recovery implements ClusterUptime {
     this.quarantine = new Quarantine(deps)
     deps.mesh.membership.onMember(({ type, id, address }) => {
       this.quarantine.lift(address)
+      this.#unrepaired.delete(address)
       if (type !== 'up') this.#histories.onGone(id)
     })
   }
@@ -118,9 +124,29 @@ export class Recovery implements ClusterUptime {
       if (gone.aborted) return
       if (verdict?.kind === 'quarantine') await this.quarantine.impose(address, verdict.root)
       else this.quarantine.lift(address)
-      if (verdict?.kind === 'admit') return void (await this.repair())
+      if (verdict?.kind === 'admit') {
+        if (verdict.isOutdated) this.#unrepaired.add(address)
+        return void (await this.repair())
+      }
       await delay(recheckMs, undefined, { ref: false })
     }
+  }
+
+  /**
+   * A returning 0.5.0 node neither repairs its releases nor knows when it went down. Those that it changed after the
+   * backup continue from that change.
+   */
+  amend(record: RegisterRecord): RegisterRecord | undefined {
+    const marker = this.#unrepaired.size > 0 ? readRestoreMarker(this.#deps.rules) : undefined
+    if (!marker) return undefined
+    const writtenMs = wallMsOf(record.stamp)
+    const wasLost = marker.backupWallMs < writtenMs && writtenMs < marker.restoredWallMs
+    return wasLost ? suspendMissedRelease(record, writtenMs, this.#deps.now().wallMs) : undefined
+  }
+
+  onSynced(address: Address): void {
+    this.quarantine.onSynced(address)
+    this.#unrepaired.delete(address)
   }
 
   /** Returns undefined for other questions. */

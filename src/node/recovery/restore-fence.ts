@@ -11,7 +11,7 @@ export interface RestoreFenceDeps {
 }
 
 export type Verdict =
-  | { readonly kind: 'admit' }
+  | { readonly kind: 'admit'; readonly isOutdated?: boolean | undefined }
   | { readonly kind: 'refuse' } // It belongs to the original cluster, or has not answered.
   | { readonly kind: 'quarantine'; readonly root: string } // It was down, but its missing peers may have been running.
 
@@ -40,7 +40,7 @@ export class RestoreFence {
       !peer.isEmpty &&
       peer.restoredWallMs < marker.restoredWallMs &&
       peer.periods.some(([fromMs]) => fromMs <= marker.restoredWallMs)
-    if (!isReturning) return { kind: 'admit' }
+    if (!isReturning) return { kind: 'admit', isOutdated: peer.isOutdated }
 
     // One node's downtime does not prove a disaster. Every node that it knows has to confirm it.
     const others = this.#histories.livePeers().filter(({ id }) => id !== member.id)

@@ -1,6 +1,8 @@
 import { execFile } from 'node:child_process'
+import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { expect, test } from 'vitest'
+import { convergence, meshOf } from '../../support/cluster/api.ts'
 import { makeDirectory, startNode, uniqueCluster } from '../../support/cluster/node-process.ts'
 import { readPercentages, shiftClock } from '../../support/cluster/release-clock.ts'
 import { buildRelease } from './earlier-programs.ts'
@@ -27,4 +29,30 @@ test.each(['SIGTERM', 'SIGKILL'] as const)('0.5.0 releases stand still for two d
   for (const key of ['guarded', 'unguarded'])
     expect(await readPercentages(node, key, [48, 48.9, 49.1, 50.1]), key).toEqual([5, 5, 25, 100])
   expect(await readPercentages(node, 'dated', [48])).toEqual([100])
+})
+
+test('a 0.5.0 node that returns after a restore does not skip the steps of a later release', async () => {
+  const program = buildRelease('508efdd')
+  const machine = { dataDir: makeDirectory(), cluster: uniqueCluster(), args: ['--multicast', 'off'] }
+  const old = await startNode({ ...machine, program })
+  const file = join(makeDirectory(), 'flags.backup')
+  for (const command of [
+    ['create', 'f'],
+    ['backup', file],
+    ['release', 'f', '--guard', 'error'],
+  ])
+    await promisify(execFile)(process.execPath, [program, ...command, '--url', old.url])
+  await old.end('SIGKILL')
+
+  const env = shiftClock(48)
+  const restored = await startNode({
+    ...machine,
+    dataDir: makeDirectory(),
+    env,
+    args: [...machine.args, '--restore', file],
+  })
+  const seeds = ['--seeds', (await meshOf(restored)).members[0]?.address ?? '']
+  const nodes = [restored, await startNode({ ...machine, program, env, args: [...machine.args, ...seeds] })]
+  await convergence(nodes)
+  for (const node of nodes) await expect.poll(() => readPercentages(node, 'f', [48, 48.9, 49.1])).toEqual([5, 5, 25])
 })
