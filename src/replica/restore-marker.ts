@@ -9,6 +9,8 @@ export interface RestoreMarker {
   readonly backupWallMs: number
   /** 0 if unknown. */
   readonly restoredWallMs: number
+  /** The `restoredWallMs` of the marker in the backup, or 0 if it had none. */
+  readonly previousWallMs?: number
   /** The peers that took part. */
   readonly members: readonly NodeId[]
   /** True if the operator asked for a clone, so the original is known to exist. */

@@ -3,6 +3,7 @@ import { DatabaseSync } from 'node:sqlite'
 import { crc32 } from 'node:zlib'
 import { FlagsError } from '../base/errors.ts'
 import type { Steps } from '../base/pauses/steps.ts'
+import { wallMsOf } from '../base/register.ts'
 import { isLogKey, isWebhookKey, parseRegisterKey, restoreMarkerKey } from '../base/register-keys.ts'
 import type { RegisterRecord } from '../crdt/register.ts'
 import type { ReplicaNotes } from '../replica/ports.ts'
@@ -32,6 +33,8 @@ export interface Backup extends BackupOrigin {
   readonly id: string
   readonly notes: ReplicaNotes
   readonly fallbacks: readonly RegisterRecord[]
+  /** When the cluster had last been restored itself, or 0. */
+  readonly lastRestoreWallMs: number
   readonly registers: number
   readonly webhooks: number
   /** Size of the flags and segments. Deleted ones count too, so 0 means that the cluster never had any. */
@@ -78,7 +81,9 @@ export function* verifyBackup(path: string, name = path): Steps<Backup> {
     const node = readNode(Object.values(database.prepare('SELECT * FROM node').get() ?? {}) as Column[])
     if (node === null) throw new Error('the row of the node fails its checksum')
     const sizes = { registers: 0, webhooks: 0, rulesetBytes: 0, logBytes: 0 }
-    for (const { key, value } of readRegisters(database)) {
+    let lastRestoreWallMs = 0
+    for (const { key, stamp, value } of readRegisters(database)) {
+      if (key === restoreMarkerKey) lastRestoreWallMs = wallMsOf(stamp)
       sizes.registers++
       if (isWebhookKey(key) && value) sizes.webhooks++
       else if (isLogKey(key)) sizes.logBytes += key.length + (value?.length ?? 0)
@@ -90,7 +95,8 @@ export function* verifyBackup(path: string, name = path): Steps<Backup> {
     const { registers = sizes.registers, ...origin } = readOrigin(database, node)
     if (registers !== sizes.registers) throw new Error(`it has ${sizes.registers} records instead of ${registers}`)
     const id = [node, [origin, sizes]].map((part) => crc32(JSON.stringify(part)).toString(16).padStart(8, '0')).join('')
-    return { path, id, ...origin, ...sizes, notes: node.notes, fallbacks: new FallbackTable(database).records() }
+    const fallbacks = new FallbackTable(database).records()
+    return { path, id, ...origin, ...sizes, lastRestoreWallMs, notes: node.notes, fallbacks }
   } catch (error) {
     if (error instanceof FlagsError) throw new FlagsError('INVALID', error.message)
     throw unusable(`${name} is damaged (${(error as Error).message}).`, 'Use another backup.')

@@ -191,6 +191,25 @@ test.each(['drill', 'disaster'])(
   },
 )
 
+test('after a second disaster, a former member returns, but an old drill does not', async () => {
+  const { cluster, original, file } = await backUp(2)
+  const [drillDir, memberDir] = [makeDirectory(), makeDirectory()]
+  const drill = await start(cluster, ['--restore', file], drillDir)
+  await ask(drill, 'DELETE', '/flags/f0')
+  await Promise.all([drill.end('SIGKILL'), original.end('SIGKILL')])
+  const member = await start(cluster, ['--restore', file], memberDir)
+  await run(member, 'backup', file)
+  await ask(member, 'POST', '/flags', { key: 'later' })
+  await member.end('SIGKILL')
+
+  const production = await start(cluster, ['--restore', file])
+  const seed = await seedOf(production)
+  await convergence([production, await start(cluster, seed, memberDir)])
+  await start(cluster, seed, drillDir)
+  await expect.poll(async () => JSON.stringify(await meshOf(production))).toContain('from another restore')
+  expect(await flagKeysOf(production)).toEqual(new Set(['f0', 'f1', 'later']))
+})
+
 test('a backup that has lost a record is rejected', async () => {
   const [{ file }, node] = await Promise.all([backUp(2), start()])
   edit(file, "DELETE FROM register WHERE key LIKE '%|f1|%'")

@@ -163,6 +163,6 @@ export class Recovery implements ClusterUptime {
   }
 
   #peers(): readonly MemberView[] {
-    return this.#histories.livePeers().filter(({ id }) => !this.#fence.isOriginal(id))
+    return this.#histories.livePeers().filter(({ id }) => !this.#fence.isRefused(id))
   }
 }

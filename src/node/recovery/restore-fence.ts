@@ -12,7 +12,7 @@ export interface RestoreFenceDeps {
 
 export type Verdict =
   | { readonly kind: 'admit'; readonly isOutdated?: boolean | undefined }
-  | { readonly kind: 'refuse' } // It belongs to the original cluster, or has not answered.
+  | { readonly kind: 'refuse' } // It belongs to the original cluster or another restore, or has not answered.
   | { readonly kind: 'quarantine'; readonly root: string } // It was down, but its missing peers may have been running.
 
 /**
@@ -23,6 +23,8 @@ export class RestoreFence {
   readonly #deps: RestoreFenceDeps
   readonly #histories: Pick<Histories, 'ask' | 'livePeers' | 'own'>
   readonly #originals = new Map<NodeId, Address>()
+  /** Members with data from an unrelated restore, such as a forgotten drill. */
+  readonly #strays = new Set<NodeId>()
 
   constructor(deps: RestoreFenceDeps, histories: Pick<Histories, 'ask' | 'livePeers' | 'own'>) {
     this.#deps = deps
@@ -35,7 +37,7 @@ export class RestoreFence {
       return { kind: 'admit' }
     const peer = await this.#question(member, marker)
     if (peer && this.#isSameRestore(peer)) return { kind: 'admit' }
-    if (!peer || this.#originals.size > 0) return { kind: 'refuse' }
+    if (!peer || this.#strays.has(member.id) || this.#originals.size > 0) return { kind: 'refuse' }
     const isReturning =
       !peer.isEmpty &&
       peer.restoredWallMs < marker.restoredWallMs &&
@@ -53,11 +55,12 @@ export class RestoreFence {
   /** Returns a member's history, and notes whether it belongs to the original cluster. */
   async #question(
     member: MemberView,
-    { restoredWallMs, isClone, members }: RestoreMarker,
+    { restoredWallMs, previousWallMs, isClone, members }: RestoreMarker,
   ): Promise<History | undefined> {
     const peer = await this.#histories.ask(member)
     if (!peer || members.includes(member.id)) return peer
     if (this.#isSameRestore(peer)) {
+      this.#strays.delete(member.id)
       // Another node has merged the two sides.
       if (this.#originals.has(member.id)) this.#originals.clear()
       return peer
@@ -65,6 +68,8 @@ export class RestoreFence {
     const wasServing = peer.periods.some(([fromMs, untilMs]) => fromMs <= restoredWallMs && restoredWallMs <= untilMs)
     // Of two restored clusters, the later one decides.
     if (isClone ? !peer.isEmpty : wasServing && peer.restoredWallMs < restoredWallMs) this.#refuse(member)
+    const isUnrelated = previousWallMs !== undefined && ![0, previousWallMs].includes(peer.restoredWallMs)
+    if (isUnrelated && peer.restoredWallMs < restoredWallMs) this.#strays.add(member.id)
     return peer
   }
 
@@ -74,16 +79,17 @@ export class RestoreFence {
     return peer.restoredWallMs === restoredWallMs || (restoreOption !== null && peer.restoreOption === restoreOption)
   }
 
-  isOriginal(id: NodeId): boolean {
-    return this.#originals.has(id)
+  isRefused(id: NodeId): boolean {
+    return this.#originals.has(id) || this.#strays.has(id)
   }
 
   hints(): readonly string[] {
-    return this.#originals.size > 0 ? [explain([...new Set(this.#originals.values())].join(', '))] : []
+    if (this.#originals.size > 0) return [explain([...new Set(this.#originals.values())].join(', '))]
+    return this.#histories.livePeers().flatMap(({ id, address }) => (this.#strays.has(id) ? explainStray(address) : []))
   }
 
   #refuse({ id, address }: MemberView): void {
-    if (!this.isOriginal(id))
+    if (!this.#originals.has(id))
       this.#deps.logger.error({ member: address, reason: explain(address) }, 'cannot merge with a peer')
     this.#originals.set(id, address)
   }
@@ -94,4 +100,8 @@ function explain(addresses: string): string {
     `This node's data comes from a backup, and it has found the original cluster at ${addresses}. It exchanges no data with that cluster or with new nodes. ` +
     'If this is a drill, stop this node. After a failover, restart it once the old nodes are gone, or with --rejoin to merge both sides.'
   )
+}
+
+function explainStray(address: Address): string {
+  return `The node at ${address} has data from another restore, such as a drill, so this node exchanges nothing with it. Empty its data directory, or restart this node with --rejoin to merge both sides.`
 }

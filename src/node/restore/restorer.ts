@@ -84,6 +84,7 @@ export class Restorer {
       // A time in the future would silence the webhooks until then.
       backupWallMs: Math.min(backup.createdWallMs, restoredWallMs),
       restoredWallMs,
+      previousWallMs: backup.lastRestoreWallMs,
       isClone: options.isClone,
       members: mesh.membership
         .members()
