@@ -210,7 +210,10 @@ function describe(reach: Receipt, { enabled, isPartial }: Change, times: Times):
   if (lost) rows.push(lostText(lost))
   const { formerClients = [] } = waitingFor
   const missing = [
-    ...waitingFor.nodes.map(({ name, reason }) => `node ${printable(name)} with its clients (${reason})`),
+    ...waitingFor.nodes.map(
+      ({ name, reason }) =>
+        `node ${printable(name)} with its clients (${reason === 'earlier version' ? 'does not have the change' : reason})`,
+    ),
     ...waitingFor.clients.map(clientText),
     ...formerClients.map(
       ({ node, count, forMs }) =>

@@ -3,15 +3,7 @@ import type { FlagDefinition, Release, Rollout, ScheduleStep } from '../../evalu
 import { pendingSteps } from '../../evaluation/model/pending-steps.ts'
 import { rolloutIn, servedIn, weightsOf } from '../../evaluation/model/served.ts'
 import { sameJson } from '../../evaluation/model/values/same-json.ts'
-import {
-  areGrowing,
-  findRelease,
-  isSameStep,
-  listPlannedSteps,
-  percentageOf,
-  splitSchedule,
-  withoutClock,
-} from './plan.ts'
+import { findRelease, isSameStep, listPlannedSteps, percentageOf, splitSchedule, withoutClock } from './plan.ts'
 
 /**
  * The states of a release. They follow from its rollout and its flag's switch.
@@ -104,12 +96,13 @@ export function resume(rollout: Rollout, release: Release, servedUntilMs: number
 /** True if `after` only cancels steps that would give `variation` to more users, and changes nobody's variation. */
 export function isPause(before: Rollout, after: Rollout, variation: string, nowMs: number): boolean {
   const weights = weightsOf({ rollout: before }, nowMs)
-  const percentages = [{ weights }, ...pendingSteps(before, nowMs)].map((step) => percentageOf(step.weights, variation))
+  const reachesMore = (step: Pick<ScheduleStep, 'weights'>) =>
+    percentageOf(step.weights, variation) > percentageOf(weights, variation)
   const { schedule: _s, curve: _c, waitingSteps: _w, ...settings } = before
   return (
     hasStepsLeft(before, nowMs) &&
     !hasStepsLeft(after, nowMs) &&
-    areGrowing(percentages) &&
+    pendingSteps(before, nowMs).every(reachesMore) &&
     sameJson({ ...settings, weights, release: after.release }, after)
   )
 }

@@ -149,9 +149,13 @@ export function createApiKeys({ table, collection, secrets }: ApiKeysDeps): ApiK
 
     async revoke(id, options) {
       if (!collection.get(`apikey|${id}`)?.value)
-        throw new FlagsError('NOT_FOUND', `There is no API key with the id "${id}".`, {
-          apiAdvice: 'GET /keys lists them.',
-        })
+        throw new FlagsError(
+          'NOT_FOUND',
+          `There is no API key with the id "${id}". To find the id, run flags-mesh keys list.`,
+          {
+            apiAdvice: 'GET /keys lists them.',
+          },
+        )
       await keys.write(id, null, null, options)
     },
 

@@ -109,8 +109,12 @@ export function createApiClient(access: Access): ApiClient {
     if (response.ok && method !== 'GET') onWrite?.(asked, response.headers)
     if (response.ok) return response
     const text = await response.text()
-    if (asked.proposes !== false && parseProblem(text).code === 'APPROVAL_REQUIRED')
-      throw await proposed(await open({ ...asked, proposes: false, query: { ...query, propose: 'true' } }, signal))
+    if (asked.proposes !== false && parseProblem(text).code === 'APPROVAL_REQUIRED') {
+      const retried = await open({ ...asked, proposes: false, query: { ...query, propose: 'true' } }, signal)
+      // The retry may reach another node, or the protection may be gone, in which case the change has been made.
+      if (retried.status !== 202) return retried
+      throw await proposed(retried)
+    }
     throw rejectionOf(response.status, text, client.url)
   }
 

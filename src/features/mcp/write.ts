@@ -116,7 +116,10 @@ async function written({ request }: PlannedWrite, api: AgentApi): Promise<CallTo
     return succeeded({ key, environment, state, guards, version, warnings, next })
   } catch (error) {
     if (!(error instanceof ApiRejection && error.problem.code === 'APPROVAL_REQUIRED')) throw error
-    const { id, url, required } = await api.request({ ...request, query: { ...request.query, propose: 'true' } })
+    const response = await api.request({ ...request, query: { ...request.query, propose: 'true' } })
+    const { id, url, required, key, version } = response
+    // The retry may reach another node, or the protection may be gone, in which case the change has been made.
+    if (url === undefined) return succeeded({ key, version })
     const detail =
       'Nothing has changed yet. The change is proposed, because this environment needs approvals. Give the URL to the user.'
     return succeeded({ detail, proposal: id, url, approvalsNeeded: required })

@@ -40,7 +40,10 @@ test('apply and single changes create a proposal, print its URL and exit with 3,
   const { out: shown } = await run('proposals', 'show', id)
   expect(shown).toContain('enabled: false -> true')
   expect(shown).toMatch(/^\+ flag g\n(?: {4}.*\n)* {4}enabled: nothing -> true$/m)
-  expect(await run('proposals', 'approve', id)).toMatchObject({ code: 1, err: expect.stringContaining('Only people') })
+  expect(await run('proposals', 'approve', id)).toMatchObject({
+    code: 1,
+    err: expect.stringContaining('cannot review proposals'),
+  })
   env.FLAGS_API_KEY = session('bob')
   expect((await run('proposals', 'decline', id)).err).toContain('the author will not know what to change')
   expect((await run('proposals', 'decline', id, '--comment', 'not on Friday')).out).toContain('declined')

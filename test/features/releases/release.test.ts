@@ -115,10 +115,8 @@ test('a stopped release is listed first, and starts again only with --resume', a
   expect((await live('release search --resume')).code).toBe(0)
   expect([await steps('search'), (await rollout('search'))?.guards?.length]).toEqual([[25, 100], 1])
   expect((await live('rollouts')).out).not.toContain('stopped')
-  await run('create plain')
-  await live('rollout plain 5')
-  await live('on plain')
-  await live('off plain --hold')
+  await run('create', 'plain')
+  for (const line of ['rollout plain 5', 'on plain', 'off plain --hold']) await live(line)
   expect((await live('rollouts')).out).toContain('After the fix: flags-mesh on plain -e production')
 })
 

@@ -402,6 +402,16 @@ test.each(['off', 'pause'])('a blind guard with --then %s also holds clock-drive
   expect([await after(1), await after(6)]).toEqual(['On for 60%', 'On for 70%'])
 })
 
+test.each([
+  [30, 0],
+  [10, 3],
+])('pausing at 25%% with a date for %i%% exits with %i in a protected environment', heavy, async (percentage, code) => {
+  const { run } = await company()
+  for (const line of [release, `rollout pay ${percentage} --at +15m -e production`, 'protect production'])
+    await run(line)
+  expect((await run('rollout pay 25 -e production')).code).toBe(code)
+})
+
 test('a release that waits for its blind guard can be paused in a frozen environment', heavy, async () => {
   const { run, visit, after } = await company()
   for (const line of [release, 'protect production', 'freeze production --until +1d']) await run(line)
