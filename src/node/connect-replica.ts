@@ -1,3 +1,4 @@
+import type { CatalogCore } from '../catalog/catalog.ts'
 import type { App } from '../http/types.ts'
 import type { Replica } from '../replica/ports.ts'
 import { joinMesh } from './join-mesh.ts'
@@ -9,6 +10,7 @@ import { logMember } from './telemetry/event-log.ts'
 interface ConnectDeps extends StartupRestoreDeps {
   readonly replica: Replica
   readonly recovery: Recovery
+  readonly catalog: Pick<CatalogCore, 'reservations'>
   readonly app: App
 }
 
@@ -22,7 +24,10 @@ export async function connectReplica(url: string, deps: ConnectDeps): Promise<()
     onMember: (event) => replica.onMember(now(), event),
   })
   mesh.questions.answerer = async (question) =>
-    recovery.answer(question) ?? answerRestoreQuestion(question, deps) ?? app.answerNode(question)
+    recovery.answer(question) ??
+    deps.catalog.reservations.answer(question) ??
+    answerRestoreQuestion(question, deps) ??
+    app.answerNode(question)
   mesh.onPacket((from, packet) => isRestoring || gate.onMessage(from, () => replica.onPacket(now(), from, packet)))
   mesh.onBulk((from, frame) => {
     if (recovery.quarantine.includes(from)) replica.onOutsiderBulk(now(), from, frame)

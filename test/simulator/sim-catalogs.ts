@@ -68,6 +68,13 @@ export class SimCatalogs {
       rulesetBytesMax: 1e8,
       now: () => node.now(),
       delay,
+      questions: {
+        self: () => node.address,
+        ask: async (to, question) => {
+          const peer = this.#simulation.running.find(({ address }) => address === to)
+          return peer && this.loaded(peer)?.reservations.answer(question)
+        },
+      },
       yieldEvery: pauseWith(() => delay(0)),
       secrets: { newId: () => randomHex(random, 8), newSecret: () => '', sha256, equal: (a, b) => a === b },
     })

@@ -5,6 +5,7 @@ import { isRestrictionKey } from '../../base/register-keys.ts'
 import type { Stamp } from '../../crdt/stamp.ts'
 import type { Collection, ReplicaEvent } from '../../replica/ports.ts'
 import { DiskWaits } from './disk-waits.ts'
+import type { Reservations } from './reservations.ts'
 import type { ServingPeers } from './serving-peers.ts'
 import type { AckRequest, Replication, WriteOptions } from './write-options.ts'
 
@@ -48,6 +49,7 @@ export interface DurableWrites {
 
 export interface DurableWritesDeps {
   readonly collection: Collection
+  readonly reservations: Pick<Reservations, 'cancel' | 'reserve'>
   readonly servingPeers: ServingPeers
   readonly now: () => Now
   /** Resolves after the given number of milliseconds. */
@@ -64,7 +66,8 @@ interface Awaited {
   readonly reached: () => void
 }
 
-export function createDurableWrites({ collection, servingPeers, now, delay }: DurableWritesDeps): DurableWrites {
+export function createDurableWrites(deps: DurableWritesDeps): DurableWrites {
+  const { collection, reservations, servingPeers, now, delay } = deps
   const disk = new DiskWaits(delay)
   const acks = new Map<Stamp, Awaited>()
   const largeWrites = new Set<Stamp>()
@@ -104,7 +107,11 @@ export function createDurableWrites({ collection, servingPeers, now, delay }: Du
     },
 
     async write(changes, { ack = {}, slot }) {
-      while (slot.fence?.extendTurn() === false) await slot.fence.takeTurn()
+      const { fence } = slot
+      do {
+        if (fence?.extendTurn() === false) await fence.takeTurn()
+        if (fence?.hasReservations) await fence.checkReservations(changes.map(({ key }) => key))
+      } while (fence?.extendTurn() === false)
       disk.check()
       slot.beforeStore(changes)
       const alive = collection.peers().length + 1
@@ -122,6 +129,7 @@ export function createDurableWrites({ collection, servingPeers, now, delay }: Du
       )
       const options = { wantAck: wanted > 0, servedWithinMs: isAwaited ? limitMs : undefined }
       const { id, stamp } = collection.write(begun, changes, options)
+      if (alive > 1 && changes.length > registersAtOnceMax) reservations.reserve(stamp, changes)
       const bytes = changes.reduce((sum, { value }) => sum + (value?.length ?? 0), 0)
       // Start listening before the write is visible here, because a fast peer can confirm first.
       const onDisks = awaitDisks(stamp, ack, wanted)
@@ -136,9 +144,10 @@ export function createDurableWrites({ collection, servingPeers, now, delay }: Du
         await disk.wait(id, bytes)
       } catch (error) {
         servingPeers.cancel(stamp)
+        reservations.cancel(stamp)
         throw error
       }
-      slot.fence?.afterStore(stamp)
+      fence?.afterStore(stamp)
       ack.onStored?.()
       const here = since(now().monotonicMs)
       const serving = served && (allServed ? awaitServing(allServed, ack) : awaitServing(served, ack, stamp))

@@ -6,17 +6,22 @@ import { RunningClock } from '../../base/running-clock.ts'
 import type { Stamp } from '../../crdt/stamp.ts'
 import type { Collection } from '../../replica/ports.ts'
 import { PlanOutdated } from './replanner.ts'
+import type { Reservations } from './reservations.ts'
 import { resourceOf } from './write-format.ts'
 import type { Turn, WriteTurns } from './write-turns.ts'
 
 /** A long import would never finish while peers keep changing its flags, so it finally proceeds with a warning. */
 const replansMax = 2
 const catchUpCheckMs = 50
+const reservationCheckMs = 250
+/** Less than the 60 seconds that common proxies wait for a response. */
+const reservationWaitMs = 30_000
 const environmentKey = /^(?:environment|inheriting)\|/
 
 export interface WriteFenceDeps {
   readonly turns: WriteTurns
   readonly collection: Pick<Collection, 'fault' | 'get' | 'isOutdated' | 'silentPeers'>
+  readonly reservations: Pick<Reservations, 'cover' | 'hasAny'>
   /** See `RulesetUpdater`. */
   readonly feed: { activation(): Promise<void> | undefined; isActive(registerKey: string): boolean }
   readonly now: () => Now
@@ -64,6 +69,17 @@ export class WriteFence {
     this.#turn = await this.#deps.turns.take()
   }
 
+  /** True if the write has to call `checkReservations` before it stores. */
+  get hasReservations(): boolean {
+    return this.#stores === 0 && this.#deps.reservations.hasAny
+  }
+
+  /** Throws if a peer's large write to the same resources is on its way. */
+  async checkReservations(registerKeys: readonly string[]): Promise<void> {
+    this.#registerKeys = registerKeys
+    if (await this.#deps.reservations.cover(registerKeys)) throw new NodeBehind()
+  }
+
   beforeRead(): void {
     this.#peerChanges = []
     this.#wasActivating = this.#deps.feed.activation() !== undefined
@@ -98,9 +114,15 @@ export class WriteFence {
 
   /** Gives up the turn and waits for the newer version. Throws NOT_READY if it does not arrive. */
   async catchUp(): Promise<void> {
-    const { collection, delay, now } = this.#deps
+    const { collection, reservations, delay, now } = this.#deps
     const clock = this.#catchUpClock
     this.#turn?.end()
+    const deadlineMs = now().monotonicMs + reservationWaitMs
+    while (await reservations.cover(this.#registerKeys)) {
+      if (collection.fault(now()) === 'behind' || now().monotonicMs > deadlineMs)
+        throw refusal('Another node is still replicating a large change to the same data.')
+      await delay(reservationCheckMs)
+    }
     do {
       if (collection.fault(now()) === 'behind' || clock.nowMs >= turnWaitMs)
         throw refusal('Another node has a newer version, which has not reached this node.')

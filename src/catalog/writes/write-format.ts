@@ -16,7 +16,7 @@ import { replaces, revive } from './revive.ts'
 export function writeFormat(compression: Compression): WriteFormat {
   return {
     resourceOf,
-    hasReferences: (key) => !isLogKey(key) && resourceOf(key) !== undefined && !partName(key).startsWith('switch|'),
+    hasReferences,
     replaces: (winner, origin) => replaces(winner, origin),
     revive: (winner, loser, together) =>
       revive(winner, loser, () => {
@@ -48,4 +48,9 @@ export function resourceOf(registerKey: string): string | undefined {
   const name = isLogKey(registerKey) ? parseLogKey(registerKey) : parseRegisterKey(registerKey)
   if (name?.kind !== 'flag' && name?.kind !== 'segment') return undefined
   return resourceKey(name.kind, name.namespace, name.key)
+}
+
+/** True for the parts of flags and segments, except for switches. */
+export function hasReferences(registerKey: string): boolean {
+  return !isLogKey(registerKey) && !partName(registerKey).startsWith('switch|') && resourceOf(registerKey) !== undefined
 }

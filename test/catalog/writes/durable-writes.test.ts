@@ -22,6 +22,7 @@ function createWrites(rootsOfPeers: readonly string[] = []) {
   } as unknown as Collection
   const servingPeers = new ServingPeers(collection, () => ({ monotonicMs: nowMs, wallMs: nowMs }))
   const writes = createDurableWrites({
+    reservations: { reserve() {}, cancel() {} },
     collection,
     servingPeers,
     now: () => ({ monotonicMs: nowMs, wallMs: nowMs }),
