@@ -7,6 +7,7 @@ import { yieldEvery } from '../../base/pauses/yield-every.ts'
 import { banditActor, guardActor, releaseActor } from '../../catalog/audit-log/log-entry.ts'
 import { unrestricted } from '../../catalog/audit-log/permissions.ts'
 import type { Catalog } from '../../catalog/ports.ts'
+import { recoverPlan } from '../../catalog/writes/releases/recover-plan.ts'
 import { killSwitchIntent } from '../../catalog/writes/stops/intent.ts'
 import type { WriteKind } from '../../catalog/writes/write-kinds.ts'
 import type { WriteRequest } from '../../catalog/writes/write-options.ts'
@@ -18,6 +19,7 @@ import type { Collection } from '../../replica/ports.ts'
 import type { Compared } from '../experiments/model/comparisons-in-force.ts'
 import type { KeptOutcomes } from '../experiments/outcomes.ts'
 import { BanditUpdater } from './model/bandit-updater.ts'
+import type { ReleaseSource } from './model/clock-releases.ts'
 import { findClockChanges } from './model/find-clock-changes.ts'
 import { GuardChecker } from './model/guard-checker.ts'
 import type { FlagChange } from './model/guard-stop.ts'
@@ -53,7 +55,9 @@ export function automateRollouts(deps: AutomationDeps) {
   const rates = new RateHistory(outcomes.tracker)
   const stopped = new AbortController()
   const writeClock = (change: FlagChange) => writeChange(change, releaseActor, 'automation', deps)
-  const repair = new ReleaseRepair({ ...deps, write: writeClock })
+  const { ruleset, log } = deps.catalog
+  const source: ReleaseSource = { ruleset, recoverPlan: (flag, environment) => recoverPlan(log, flag, environment) }
+  const repair = new ReleaseRepair({ ...deps, source, write: writeClock })
   deps.uptime.addRepair(repair)
 
   async function checkRollouts(): Promise<void> {
@@ -78,8 +82,7 @@ export function automateRollouts(deps: AutomationDeps) {
     // Until the repair at startup has run, a release may appear to be further along than it is.
     if (!deps.uptime.known.isServing) return
     repair.check()
-    for (const change of findClockChanges(deps.catalog, releases.list(now().wallMs), now().wallMs))
-      void writeClock(change)
+    for (const change of findClockChanges(source, releases.list(now().wallMs), now().wallMs)) void writeClock(change)
   }
 
   function* judgeGuards(rollout: Compared): Steps<FlagChange | undefined> {

@@ -7,7 +7,7 @@ import type { FlagChange } from './model/guard-stop.ts'
 import { holdForOutage, resumeAfterOutage } from './model/outage-changes.ts'
 
 export interface ReleaseRepairDeps {
-  readonly catalog: ReleaseSource
+  readonly source: ReleaseSource
   readonly uptime: ClusterUptime
   readonly outOfReach: () => number
   readonly now: () => Now
@@ -61,19 +61,19 @@ export class ReleaseRepair implements OutageRepair {
 
   /** Call it every few seconds. It saves the uptime after each step, so that a crash does not take the step back. */
   check(): void {
-    const { catalog, uptime, now } = this.#deps
+    const { source, uptime, now } = this.#deps
     const [fromMs, nowMs] = [this.#checkedMs, now().wallMs]
     this.#checkedMs = nowMs
-    const steps = listClockReleases(catalog).flatMap(({ rollout }) => rollout.schedule ?? [])
+    const steps = listClockReleases(source).flatMap(({ rollout }) => rollout.schedule ?? [])
     if (steps.some(({ at }) => Date.parse(at) > fromMs && Date.parse(at) <= nowMs)) void uptime.save()
     if (this.isPending()) void this.run()
   }
 
   /** Returns the held releases, and those to hold if no other node was running while this one was down. */
   #listPending(): readonly ClockRelease[] {
-    const { catalog, uptime, now } = this.#deps
+    const { source, uptime, now } = this.#deps
     const { stoppedMs } = uptime.known
-    return listClockReleases(catalog).filter(
+    return listClockReleases(source).filter(
       (place) => place.release.afterOutage || (stoppedMs && holdForOutage(place, [stoppedMs, now().wallMs])),
     )
   }
@@ -90,7 +90,7 @@ export class ReleaseRepair implements OutageRepair {
 
   #lastEdit(namespace: string, key: string, environment: string): string {
     const { targeting = '', follows = targeting } =
-      this.#deps.catalog.ruleset.lastWrites(namespace, key, environment) ?? {}
+      this.#deps.source.ruleset.lastWrites(namespace, key, environment) ?? {}
     return follows
   }
 }

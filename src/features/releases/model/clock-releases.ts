@@ -1,7 +1,5 @@
 import { rolloutOf } from '../../../authoring/edits/keep-hashes.ts'
 import { findRelease } from '../../../authoring/releases/plan.ts'
-import type { PendingWrite } from '../../../catalog/writes/pending-write.ts'
-import { recoverPlan } from '../../../catalog/writes/releases/recover-plan.ts'
 import { listFlagEnvironments, patchIn } from '../../../evaluation/model/effective-settings.ts'
 import type { Flag, Release, Rollout } from '../../../evaluation/model/model.ts'
 import { rolloutIn } from '../../../evaluation/model/served.ts'
@@ -18,7 +16,8 @@ export interface ClockRelease {
 
 export interface ReleaseSource {
   readonly ruleset: Pick<Ruleset, 'flag' | 'flags' | 'lastWrites' | 'namespaces'>
-  readonly log: PendingWrite['log']
+  /** Returns the rollout with its plan if it is an unguarded release from 0.5.0 or earlier. */
+  readonly recoverPlan: (flag: Flag, environment: string) => Rollout | undefined
 }
 
 /** Keyed by a namespace's list of flags, which stays the same until one of them changes. */
@@ -26,16 +25,18 @@ const byNamespace = new WeakMap<readonly Flag[], readonly ClockRelease[]>()
 /** Recovering a plan reads the audit log, which is too slow to repeat for unchanged flags. */
 const byFlag = new WeakMap<Flag, readonly ClockRelease[]>()
 
-export function listClockReleases({ ruleset, log }: ReleaseSource): readonly ClockRelease[] {
+export function listClockReleases({ ruleset, recoverPlan }: ReleaseSource): readonly ClockRelease[] {
   const search = (flags: readonly Flag[]) =>
-    flags.filter(hasClock).flatMap((flag) => byFlag.getOrInsertComputed(flag, () => findClockReleases(flag, log)))
+    flags
+      .filter(hasClock)
+      .flatMap((flag) => byFlag.getOrInsertComputed(flag, () => findClockReleases(flag, recoverPlan)))
   return ruleset.namespaces().flatMap((namespace) => byNamespace.getOrInsertComputed(ruleset.flags(namespace), search))
 }
 
-function findClockReleases(flag: Flag, log: ReleaseSource['log']): readonly ClockRelease[] {
+function findClockReleases(flag: Flag, recoverPlan: ReleaseSource['recoverPlan']): readonly ClockRelease[] {
   return listFlagEnvironments(flag).flatMap((environment) => {
     const rollout = rolloutIn(flag, environment)
-    const release = findRelease(recoverPlan(log, flag, environment) ?? rollout)
+    const release = findRelease(recoverPlan(flag, environment) ?? rollout)
     return rollout && release?.dates ? { flag, environment, rollout, release } : []
   })
 }

@@ -10,11 +10,11 @@ const blindLeadMs = 5 * 60_000
 
 /** Suspends and resumes releases when no write does: for scheduled switches, blockers and blind guards. */
 export function* findClockChanges(
-  catalog: ReleaseSource,
+  source: ReleaseSource,
   waiting: readonly WaitingRelease[],
   nowMs: number,
 ): Iterable<FlagChange> {
-  for (const place of listClockReleases(catalog)) {
+  for (const place of listClockReleases(source)) {
     const { flag, environment, rollout, release } = place
     if (release.afterOutage || !servedIn(flag, environment, nowMs).enabled) continue
     const blind = waiting.find(
@@ -24,7 +24,7 @@ export function* findClockChanges(
         one.environment === environment &&
         one.dueMs <= nowMs + blindLeadMs,
     )
-    const blocker = findBlocker(flag, environment, nowMs, catalog.ruleset.flag) ?? blind?.lacks[0]
+    const blocker = findBlocker(flag, environment, nowMs, source.ruleset.flag) ?? blind?.lacks[0]
     if (isSuspended(release, nowMs) === (blocker !== undefined)) continue
     const next = blocker ? suspend(rollout, release, nowMs) : resume(rollout, release, nowMs, nowMs)
     if (next === rollout) continue
