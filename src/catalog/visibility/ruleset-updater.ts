@@ -6,15 +6,18 @@ import type { AppliedChange, RegisterValue, Ruleset } from '../../evaluation/rul
 import type { ChangedVersions } from '../../evaluation/ruleset/versions.ts'
 import type { Collection } from '../../replica/ports.ts'
 import { createSchedule, type DueChange, type Schedule, type ScheduleDeps } from '../model/schedule.ts'
-import { resourceOf } from '../writes/write-format.ts'
+import { hasReferences, resourceOf } from '../writes/write-format.ts'
+import { lacksReferences } from './lacks-references.ts'
 
 /** Changes this large are compiled before the first evaluation. A group commit is usually smaller. */
 const compiledAheadMin = 300
+const retryDeferredMs = 100
 
 export interface RulesetUpdaterDeps extends Pick<ScheduleDeps, 'now' | 'delay'> {
   readonly collection: Pick<Collection, 'getLazy' | 'root'>
   readonly ruleset: Ruleset
   readonly yieldEvery: YieldEvery
+  readonly reservations?: { readonly hasAny: boolean }
 }
 
 /** A large change from peers, which is prepared once it is complete. */
@@ -45,6 +48,8 @@ export class RulesetUpdater {
   readonly #stagedRemote = new Map<number, Map<string | undefined, string[]>>()
   /** The large sync whose parts are arriving. The replica merges one at a time. */
   #openSync: RemoteChange | undefined
+  /** Small changes that refer to something in a large one, which is still on its way or being prepared. */
+  readonly #deferred = new Set<string>()
   #lastInForce = Promise.resolve()
   #isCompiling = false
   #root: string
@@ -75,7 +80,7 @@ export class RulesetUpdater {
 
   /** False while a register belongs to a change that is being prepared. */
   isActive(registerKey: string): boolean {
-    return !this.#staged.values().some((registers) => registers.has(registerKey))
+    return !this.#deferred.has(registerKey) && !this.#staged.values().some((registers) => registers.has(registerKey))
   }
 
   /** Activates registers before it returns. Registers of a write in parts wait for `whole`. */
@@ -151,7 +156,7 @@ export class RulesetUpdater {
 
   #tell({ namespaces }: AppliedChange, wasPrepared: boolean): void {
     const root = this.#deps.collection.root()
-    this.#root = this.#staged.size > 0 ? interimRoot(root, ++this.#passed) : root
+    this.#root = this.#staged.size + this.#deferred.size > 0 ? interimRoot(root, ++this.#passed) : root
     // Notify even if no namespace changed, as with API keys, because listeners identify the ruleset by its root.
     this.changes.tell({ root: this.#root, namespaces, wasPrepared })
   }
@@ -174,11 +179,42 @@ export class RulesetUpdater {
   #apply(registerKeys: readonly string[]): AppliedChange {
     const { ruleset, collection } = this.#deps
     this.#schedule.elapse()
-    const all = this.#withPrepared(registerKeys)
+    const all = this.#selectActivated(registerKeys)
     const change = ruleset.apply(this.#activate(values(collection, all)))
     this.#tell(change, false)
     this.registers.tell(all, true)
     return change
+  }
+
+  /** A change overtakes a peer's large one, unless that would leave a flag without its prerequisite or segment. */
+  #selectActivated(registerKeys: readonly string[]): readonly string[] {
+    const { collection, ruleset, reservations } = this.#deps
+    const isOvertaking = this.#stagedRemote.size > 0 || reservations?.hasAny
+    if (!isOvertaking && this.#deferred.size === 0) return registerKeys
+    const waiting = new Set(this.#deferred.values().map((key) => findResource(key) ?? key))
+    const followsDeferred = registerKeys.some((key) => !isLogKey(key) && waiting.has(findResource(key) ?? key))
+    const all = this.#withPrepared(followsDeferred ? [...new Set(registerKeys).union(this.#deferred)] : registerKeys)
+    if (!isOvertaking || !lacksReferences([...values(collection, all)], ruleset)) {
+      if (followsDeferred) this.#deferred.clear()
+      return all
+    }
+    if (!followsDeferred && !registerKeys.some(hasReferences)) return registerKeys
+    if (this.#deferred.size === 0) void this.#retryDeferred()
+    for (const key of registerKeys) this.#deferred.add(key)
+    // A switch-off must not wait.
+    return registerKeys.filter((key) => isStopKey(key) && collection.getLazy(key)?.value)
+  }
+
+  /** The large change never arrives if its author crashes. */
+  async #retryDeferred(): Promise<void> {
+    const { delay, reservations } = this.#deps
+    do await delay(retryDeferredMs)
+    while (this.#stagedRemote.size > 0 || reservations?.hasAny)
+    this.#takeDeferred()
+  }
+
+  #takeDeferred(): void {
+    if (this.#deferred.size > 0) this.take([...this.#deferred])
   }
 
   /** Adds the other registers of the same flags, if these are part of a change that is being prepared. */
@@ -228,6 +264,7 @@ export class RulesetUpdater {
     for (const value of come.values()) this.#noteActive(value)
     this.#tell(change, true)
     this.#schedule.take(change)
+    this.#takeDeferred()
   }
 
   async #compile(): Promise<void> {

@@ -102,6 +102,7 @@ export function createDurableWrites(deps: DurableWritesDeps): DurableWrites {
 
     writeNothing({ ack = {}, slot }) {
       disk.check()
+      if (slot.fence) slot.beforeGivingUp()
       if (ack.ack === 'none') return Promise.resolve(countEqualNodes())
       return slot.waitAfterwards(awaitServing(servingPeers.awaitAllWrites(), ack).then(countEqualNodes))
     },

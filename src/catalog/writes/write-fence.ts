@@ -117,12 +117,7 @@ export class WriteFence {
     const { collection, reservations, delay, now } = this.#deps
     const clock = this.#catchUpClock
     this.#turn?.end()
-    const deadlineMs = now().monotonicMs + reservationWaitMs
-    while (await reservations.cover(this.#registerKeys)) {
-      if (collection.fault(now()) === 'behind' || now().monotonicMs > deadlineMs)
-        throw refusal('Another node is still replicating a large change to the same data.')
-      await delay(reservationCheckMs)
-    }
+    await awaitLargeWrite(this.#deps, () => reservations.cover(this.#registerKeys))
     do {
       if (collection.fault(now()) === 'behind' || clock.nowMs >= turnWaitMs)
         throw refusal('Another node has a newer version, which has not reached this node.')
@@ -146,7 +141,7 @@ export class WriteFence {
 
   #isBehind(): boolean {
     const { collection, feed } = this.#deps
-    const isPreparing = feed.activation() !== undefined && !this.#registerKeys.every((key) => feed.isActive(key))
+    const isPreparing = expectsLargeWrite(this.#deps) && !this.#registerKeys.every((key) => feed.isActive(key))
     return isPreparing || collection.isOutdated(this.#registerKeys)
   }
 
@@ -158,6 +153,24 @@ export class WriteFence {
     // The write can refer to a deleted flag or segment, or depend on a revoked key.
     const hasDeletion = changed.some((key) => collection.get(key)?.value === null)
     return hasDeletion || this.#registerKeys.some((key) => resources.has(resourceOf(key) ?? key))
+  }
+}
+
+/** True while a large write is on its way here, or being prepared. */
+export function expectsLargeWrite({ reservations, feed }: WriteFenceDeps): boolean {
+  return reservations.hasAny || feed.activation() !== undefined
+}
+
+/** Throws NOT_READY if the write does not arrive in time. */
+export async function awaitLargeWrite(
+  { collection, delay, now }: WriteFenceDeps,
+  isPending: () => Promise<boolean> | boolean,
+): Promise<void> {
+  const deadlineMs = now().monotonicMs + reservationWaitMs
+  while (await isPending()) {
+    if (collection.fault(now()) === 'behind' || now().monotonicMs > deadlineMs)
+      throw refusal('A large change is still being replicated, and may affect this one.')
+    await delay(reservationCheckMs)
   }
 }
 

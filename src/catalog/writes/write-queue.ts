@@ -1,13 +1,23 @@
+import { type ErrorCode, FlagsError } from '../../base/errors.ts'
 import type { ReplicaEvent } from '../../replica/ports.ts'
 import { type Arrival, Arrivals } from './arrivals.ts'
 import type { DurableWrites } from './durable-writes.ts'
 import type { WritePolicies } from './policies.ts'
 import { Replanner } from './replanner.ts'
 import type { ServingPeers } from './serving-peers.ts'
-import { NodeBehind, WriteFence, type WriteFenceDeps } from './write-fence.ts'
+import { awaitLargeWrite, expectsLargeWrite, NodeBehind, WriteFence, type WriteFenceDeps } from './write-fence.ts'
 import { writeKinds } from './write-kinds.ts'
 import type { WriteOptions, WriteRequest } from './write-options.ts'
-import { WriteSlot } from './write-slot.ts'
+import { ReadTooEarly, WriteSlot } from './write-slot.ts'
+
+/** Rejections that depend on the stored data. */
+const dataErrors: readonly ErrorCode[] = [
+  'ALREADY_EXISTS',
+  'FLAG_NOT_FOUND',
+  'INVALID',
+  'NOT_FOUND',
+  'VERSION_MISMATCH',
+]
 
 /**
  * Reads, decides and stores. It starts over if another write overtakes it, so it must have no other effect before it
@@ -53,11 +63,22 @@ export class WriteQueue {
     const fence = takesTurn && ack?.ack !== 'none' ? new WriteFence(this.#deps) : undefined
     const replications: Promise<unknown>[] = []
     const slotDeps = { arrivals: this.#arrivals, arrival, fence, replications }
+    let hasWaited = false
     const runNow = () =>
-      this.#replanner.run((claim) => this.#attempt(request, work, new WriteSlot({ ...slotDeps, claim })))
+      this.#replanner.run((claim) => {
+        const mayReadOldData = !hasWaited && ack?.ack !== 'none' && expectsLargeWrite(this.#deps)
+        return this.#attempt(request, work, new WriteSlot({ ...slotDeps, claim, mayReadOldData }))
+      })
     const run = isQueued ? () => this.#enqueue(runNow) : runNow
+    const runInOrder = () => (fence ? this.#runInTurn(fence, run, isQueued) : run())
     try {
-      return await (fence ? this.#runInTurn(fence, run, isQueued) : run())
+      return await runInOrder().catch(async (error) => {
+        if (!(error instanceof ReadTooEarly)) throw error
+        fence?.end()
+        await awaitLargeWrite(this.#deps, () => expectsLargeWrite(this.#deps))
+        hasWaited = true
+        return runInOrder()
+      })
     } catch (error) {
       // An earlier write can be the cause, as for 409 and 412. The caller's next request must see it at any node.
       if (fence) replications.push(servingPeers.awaitAllWrites())
@@ -104,6 +125,7 @@ export class WriteQueue {
     try {
       return await work(options)
     } catch (error) {
+      if (error instanceof FlagsError && dataErrors.includes(error.code)) slot.beforeGivingUp()
       await policies.onRejected(error)
       throw error
     } finally {

@@ -10,9 +10,14 @@ export interface WriteSlotDeps {
   readonly arrival: Arrival
   readonly claim: Claim
   readonly fence: WriteFence | undefined
+  /** True if the write reads while a large one is about to take effect. */
+  readonly mayReadOldData?: boolean
   /** Collects what the write waits for after it has left the queue. */
   readonly replications: Promise<unknown>[]
 }
+
+/** The write has to wait until the large one has taken effect, and start over. */
+export class ReadTooEarly extends Error {}
 
 /** A write's permission to run now. Only `catalog.write` hands one out, and nothing can be stored without one. */
 export class WriteSlot {
@@ -20,6 +25,7 @@ export class WriteSlot {
   readonly changes: ResourceChange[] = []
   readonly #deps: WriteSlotDeps
   #isOpen = true
+  #hasStored = false
 
   constructor(deps: WriteSlotDeps) {
     this.#deps = deps
@@ -47,6 +53,12 @@ export class WriteSlot {
     this.fence?.beforeStore(registerKeys)
     claim(new Set(registerKeys.map(flagOfRegister).filter((flag) => flag !== undefined)), registers)
     arrivals.onWrite(registerKeys, arrival)
+    this.#hasStored = true
+  }
+
+  /** Call it before concluding from the data that there is nothing to do. Throws if the write has to start over. */
+  beforeGivingUp(): void {
+    if (this.#deps.mayReadOldData && this.#isOpen && !this.#hasStored) throw new ReadTooEarly()
   }
 
   /** Delays the write's result, but not the next write. */

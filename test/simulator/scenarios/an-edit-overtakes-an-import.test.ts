@@ -18,19 +18,22 @@ async function startSlowImport() {
   const catalogs = new SimCatalogs(simulation, {})
   simulation.onEvent((node, event) => catalogs.loaded(node)?.onReplicaEvent(event))
   const [writer, peer] = [catalogs.of(simulation.node(0)), catalogs.of(simulation.node(1))]
-  await finished(simulation, importAt(writer, [...describeFlags('old'), { key: 'other' }]))
+  await finished(
+    simulation,
+    importAt(writer, [...describeFlags('old'), { key: 'other' }, { key: 'dependent', enabled: true }]),
+  )
   await advance(simulation, 10_000)
   slowMerges.stepMs = 600
   const root = simulation.node(0).rules.root()
-  void importAt(writer, describeFlags('new'))
+  const dependent = { key: 'dependent', enabled: true, prerequisites: [{ flag: 'added', variations: ['on'] }] }
+  void importAt(writer, [...describeFlags('new'), { key: 'added', enabled: true }, dependent])
   while (simulation.node(0).rules.root() === root) await advance(simulation, 100)
-  const edit = async (key: string) => {
-    await finished(
+  const edit = (key: string, patch: object = { owner: 'ann' }, { write, flags } = peer, request = change) =>
+    finished(
       simulation,
-      peer.write(change, (options) => peer.flags.patch('default', key, { owner: 'ann' }, options)),
+      write(request, (options) => flags.patch('default', key, patch, options)),
     )
-  }
-  return { simulation, edit, readFlag: () => peer.flags.get('default', 'f100') }
+  return { simulation, writer, peer, edit, readFlag: () => peer.flags.get('default', 'f100') }
 }
 
 test('an edit waits for an import of the same flag, but not for one of other flags', async () => {
@@ -46,4 +49,27 @@ test('an edit goes ahead if the importing node crashes', async () => {
   simulation.crash(simulation.node(0))
   await edit('f100')
   expect(readFlag()).toMatchObject({ description: 'old', owner: 'ann' })
+})
+
+test('an edit that restores the earlier value is not mistaken for a no-op', async () => {
+  const { edit, writer } = await startSlowImport()
+  await edit('f100', { description: 'old' })
+  expect(['f99', 'f100'].map((key) => writer.flags.get('default', key)?.description)).toEqual(['new', 'old'])
+})
+
+test('a switch-off waits for the import that creates its flag', async () => {
+  const { edit, peer } = await startSlowImport()
+  await edit('added', { enabled: false }, peer, { ...change, kind: 'switch-off' })
+  expect(peer.flags.get('default', 'added')?.enabled).toBe(false)
+})
+
+test('an edit does not overtake the import of its prerequisite', async () => {
+  const { simulation, edit, writer, peer } = await startSlowImport()
+  const faults: unknown[] = []
+  peer.onChange(() => faults.push(peer.ruleset.find('default', 'default', 'dependent')?.fault))
+  await edit('dependent', { owner: 'ann' }, writer)
+  await advance(simulation, 40_000)
+  expect(faults.filter(Boolean)).toEqual([])
+  expect(peer.flags.get('default', 'dependent')).toEqual(writer.flags.get('default', 'dependent'))
+  expect(peer.root()).toBe(writer.root())
 })
