@@ -27,9 +27,9 @@ function scale(results: Record<string, unknown>, factor: number): void {
 test('each ratio comes from one run: it stays the same if another machine had twice the figures', async () => {
   const texts = () => documents.flatMap(({ text }) => text().split('\n'))
   const compared = () =>
-    texts().flatMap((line) => (line.includes('compared with') ? line : (line.match(/\([\d.]+x\)/g) ?? [])))
+    texts().flatMap((line) => (/compared with| vs\. /.test(line) ? line : (line.match(/\([\d.]+x\)/g) ?? [])))
   const [before, all] = [compared(), texts()]
-  expect(before.some((line) => / one flag .* times \|$/.test(line))).toBe(true)
+  expect(before.some((line) => / 5 flags .* times \|$/.test(line))).toBe(true)
   const changed = new Set<string>()
   for (const path of globSync('bench/results/*.json', { cwd: join(import.meta.dirname, '../..') })) {
     // The module that the figures use.
