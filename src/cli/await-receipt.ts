@@ -1,5 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { InvalidArgumentError } from 'commander'
+import { isInEffect } from '../base/is-in-effect.ts'
 import { clientName } from '../base/text/client-name.ts'
 import { printable } from '../base/text/printable.ts'
 import type { ApiResponse } from '../schemas/responses.ts'
@@ -116,11 +117,11 @@ async function awaitReceipt(
   }
 }
 
-function isComplete({ nodes, clients, lost, reconnectingForMs }: Receipt, waitedMs: number): boolean {
-  if (reconnectingForMs !== undefined) return false
+function isComplete(receipt: Receipt, waitedMs: number): boolean {
+  const { lost } = receipt
   // Nodes eventually stop counting a client that a proxy has cut off, but that does not confirm the change.
   if (lost?.lastCutOffMs !== undefined && lost.lastCutOffMs < waitedMs) return false
-  return nodes.reached === nodes.total && clients.confirmed === clients.total
+  return isInEffect(receipt)
 }
 
 /** Returns the number of nodes that have the change, and at which the switch has the other state. */

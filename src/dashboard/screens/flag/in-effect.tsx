@@ -1,5 +1,6 @@
 import { useEffect, useState } from 'preact/hooks'
 import { isolated } from '../../../authoring/description/words.ts'
+import { isInEffect } from '../../../base/is-in-effect.ts'
 import { clientName } from '../../../base/text/client-name.ts'
 import type { ApiResponse } from '../../../schemas/responses.ts'
 import { get, pathOf, retryMsOf } from '../../api/client.ts'
@@ -31,7 +32,7 @@ export function InEffect({ flagKey }: { readonly flagKey: string }) {
         const found = await get<Receipt>(`${pathOf('flags', flagKey)}/reach`, { namespace, version, environment })
         if (!isWanted) return
         setReceipt(found)
-        if (isEverywhere(found)) return
+        if (isInEffect(found)) return
       } catch (error) {
         // Older nodes have no receipts, or refuse them to restricted keys.
         const retryMs = retryMsOf(error)
@@ -64,7 +65,7 @@ export function InEffect({ flagKey }: { readonly flagKey: string }) {
         {text}. {t.stillOn(stillOn)}
       </p>
     )
-  if (isEverywhere(receipt) && !lost)
+  if (isInEffect(receipt) && !lost)
     return (
       <p class="strip done" role="status">
         {text}
@@ -85,6 +86,7 @@ export function InEffect({ flagKey }: { readonly flagKey: string }) {
         {waitingFor.formerClients?.map(({ node, count, forMs }) => (
           <li>{t.formerClients(node, count, lasting(forMs))}</li>
         ))}
+        {receipt.reconnectingForMs !== undefined && <li>{t.reconnecting}</li>}
         {lost?.clients.map((client) => (
           <li>{t.lostClient(clientName(client), client.kind, lasting(client.lastSeenMs))}</li>
         ))}
@@ -100,8 +102,4 @@ function revertedText({ switch: result }: Receipt, enabled: boolean): string | u
   if ((enabled ? nodesOff : nodesOn) > 0)
     return t.reverted(enabled ? 'off' : 'on', environment, replacedBy && isolated(replacedBy.actor))
   return !enabled && next?.enabled ? t.planned(environment, exactTime(next.at)) : undefined
-}
-
-function isEverywhere({ nodes, clients }: Receipt): boolean {
-  return nodes.reached === nodes.total && clients.confirmed === clients.total
 }
