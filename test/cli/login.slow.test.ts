@@ -93,7 +93,7 @@ test('login takes a key from its own pipe, also behind a launcher, and from inhe
     expect(await shell(`echo ${secret} | ${command}`)).toEqual({
       code: 0,
       out: expect.stringContaining('as agent, role write'),
-      err: '',
+      err: 'warning: FLAGS_API_KEY overrides this login until you unset it\n',
     })
 })
 

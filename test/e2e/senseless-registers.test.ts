@@ -165,8 +165,9 @@ test('1,000 changes of a flag per second fail no evaluations and use memory only
   const startedMs = performance.now()
   let written = 0
   while (written < 2_000) {
-    // Catches up on the writes that became due during the pause.
-    while (written < performance.now() - startedMs) {
+    // Catches up on the writes that became due during the pause, but not more than the peer can queue.
+    const due = Math.min(performance.now() - startedMs, written + 100)
+    while (written < due) {
       const value = Buffer.from(envelope({ enabled: written++ % 2 === 0 }))
       peer.write([{ key: 'flag|default|hot|switch|default', value }])
     }
