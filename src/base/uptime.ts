@@ -51,6 +51,12 @@ export class Uptime {
     return periods.slice(1).map(([fromMs], index) => [(periods[index] as Period)[1], fromMs])
   }
 
+  /** True if the periods show that the cluster was serving during what this node takes for an outage. */
+  isContradicted(periods: readonly Period[], sinceMs: number, nowMs: number): boolean {
+    const combined = new Uptime([...this.list(nowMs), ...periods])
+    return this.downtimeSince(sinceMs, nowMs) - combined.downtimeSince(sinceMs, nowMs) >= gapMsMin
+  }
+
   downtimeSince(sinceMs: number, nowMs: number): number {
     return this.outages(nowMs).reduce((sum, [from, until]) => sum + Math.max(0, until - Math.max(from, sinceMs)), 0)
   }

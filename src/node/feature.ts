@@ -1,9 +1,10 @@
 import type { Logger } from 'pino'
 import type { Now } from '../base/clock.ts'
-import type { Uptime } from '../base/uptime.ts'
+import type { Period, Uptime } from '../base/uptime.ts'
 import type { Catalog } from '../catalog/ports.ts'
 import type { Config } from '../config/config.ts'
 import type { KeyUses } from '../counters/key-uses.ts'
+import type { RegisterRecord } from '../crdt/register.ts'
 import type { HttpFeature } from '../http/services.ts'
 import type { App } from '../http/types.ts'
 import type { Collection, ReplicaEvent } from '../replica/ports.ts'
@@ -52,6 +53,16 @@ export interface OutageRepair {
   answer(question: unknown): unknown
   /** Must not reject. */
   run(): Promise<void>
+  /** True while the data rests on an outage that a new peer could disprove. */
+  isReversible(): boolean
+  /** Undoes what the peer disproves, before the two sync. Must not reject. */
+  reverse(peer: ServingPeer): Promise<void>
+}
+
+/** A new peer that was serving flags before it met this node. */
+export interface ServingPeer {
+  readonly periods: readonly Period[]
+  readRegister(key: string): Promise<RegisterRecord | undefined>
 }
 
 /** A server of a feature on another port. */

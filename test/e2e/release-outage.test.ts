@@ -2,13 +2,12 @@ import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { ask, convergence, meshOf } from '../support/cluster/api.ts'
 import { makeDirectory, type NodeProcess, runMain, startNode, uniqueCluster } from '../support/cluster/node-process.ts'
-import { hourMs, readPercentages, shiftClock } from '../support/cluster/release-clock.ts'
+import { copyDirectory, hourMs, readPercentages, releaseIn, shiftClock } from '../support/cluster/release-clock.ts'
 
 const run = (node: NodeProcess, ...args: string[]) => runMain(args, { FLAGS_URL: node.url })
 
 /** Returns a function that starts the same node again, with its clock some hours ahead. */
-function createMachine(cluster: string) {
-  const dataDir = makeDirectory()
+function createMachine(cluster: string, dataDir = makeDirectory()) {
   return async (hours: number, seed?: NodeProcess) => {
     const seeds = seed ? ['--seeds', (await meshOf(seed)).members[0]?.address ?? ''] : []
     return startNode({ dataDir, cluster, env: shiftClock(hours), args: ['--multicast', 'off', ...seeds] })
@@ -19,18 +18,6 @@ async function release(node: NodeProcess) {
   await ask(node, 'POST', '/flags', { key: 'f', enabled: false })
   const result = await run(node, 'release', 'f', '--steps', '5,25,100', '--every', '1h', '--guard', 'error')
   expect(result).toMatchObject({ code: 0 })
-}
-
-/** The command's shortest step is a minute. */
-async function releaseIn(node: NodeProcess, ms: number) {
-  const weights = (on: number) => [
-    { variation: 'on', weight: on },
-    { variation: 'off', weight: 10_000 - on },
-  ]
-  const guards = JSON.parse('[{"event": "error", "against": "off", "then": "off"}]')
-  const schedule = [{ at: new Date(Date.now() + ms).toISOString(), weights: weights(10_000) }]
-  const fallthrough = { rollout: { weights: weights(500), schedule, guards } }
-  await ask(node, 'POST', '/flags', { key: 'f', enabled: true, fallthrough })
 }
 
 const percentages = (node: NodeProcess, ...hours: number[]) => readPercentages(node, 'f', hours)
@@ -53,6 +40,15 @@ test.each(['SIGTERM', 'SIGKILL'] as const)(
     expect(await percentages(node, 24)).toEqual([5])
   },
 )
+
+test.each(['SIGTERM', 'SIGKILL'] as const)('a release stands still while its data moves after %s', async (signal) => {
+  const [cluster, dataDir] = [uniqueCluster(), makeDirectory()]
+  const original = await createMachine(cluster, dataDir)(0)
+  await release(original)
+  await original.end(signal)
+  const moved = await createMachine(cluster, copyDirectory(dataDir))(72)
+  expect(await percentages(moved, 72, 72.9, 73.1, 74.1)).toEqual([5, 5, 25, 100])
+})
 
 test('after an outage, a release waits for all nodes', async () => {
   const cluster = uniqueCluster()

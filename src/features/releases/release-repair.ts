@@ -1,10 +1,13 @@
+import { hasStepsLeft } from '../../authoring/releases/states.ts'
 import type { Now } from '../../base/clock.ts'
 import { isObject } from '../../base/is-object.ts'
+import { wallMsOf } from '../../base/register.ts'
+import { registerKeyOf, resourceKey } from '../../base/register-keys.ts'
 import type { Period } from '../../base/uptime.ts'
-import type { ClusterUptime, OutageRepair } from '../../node/feature.ts'
+import type { ClusterUptime, OutageRepair, ServingPeer } from '../../node/feature.ts'
 import { type ClockRelease, listClockReleases, type ReleaseSource } from './model/clock-releases.ts'
 import type { FlagChange } from './model/guard-stop.ts'
-import { holdForOutage, resumeAfterOutage } from './model/outage-changes.ts'
+import { catchUp, holdForOutage, resumeAfterOutage } from './model/outage-changes.ts'
 
 export interface ReleaseRepairDeps {
   readonly source: ReleaseSource
@@ -50,6 +53,34 @@ export class ReleaseRepair implements OutageRepair {
       const change = resumeAfterOutage(place, listOutages(place), cannotWait || (hadAllNodes && hasAllAnswers), wallMs)
       if (change) await write(change)
     }
+  }
+
+  isReversible(): boolean {
+    return this.#listDelayed().length > 0
+  }
+
+  /** A node that has started alone, as on a copied data directory, must not rewind the cluster that it joins later. */
+  async reverse({ periods, readRegister }: ServingPeer): Promise<void> {
+    const { uptime, now, write } = this.#deps
+    const changes = this.#listDelayed().map(async ({ place, edit }) => {
+      if (!uptime.known.isContradicted(periods, wallMsOf(edit), now().wallMs)) return undefined
+      const resource = resourceKey('flag', place.flag.namespace, place.flag.key)
+      const theirs = await readRegister(registerKeyOf(resource, `targeting|${place.environment}`))
+      return theirs && catchUp(place, edit, theirs, now().wallMs)
+    })
+    for (const change of await Promise.all(changes)) if (change) await write(change)
+  }
+
+  /** Returns the releases that an outage has delayed since their last edit by a person. */
+  #listDelayed(): readonly { readonly place: ClockRelease; readonly edit: string }[] {
+    const { source, uptime, now } = this.#deps
+    const { wallMs } = now()
+    return listClockReleases(source).flatMap((place) => {
+      const { flag, environment, rollout, release } = place
+      if (!release.delayMs || !hasStepsLeft(rollout, wallMs)) return []
+      const edit = source.ruleset.lastWrites(flag.namespace, flag.key, environment)?.follows
+      return edit && uptime.known.downtimeSince(wallMsOf(edit), wallMs) > 0 ? { place, edit } : []
+    })
   }
 
   /** Says whether this node serves a person's edit of a release, or a later one. Null if it serves nothing yet. */

@@ -9,7 +9,8 @@ import type { Address, MemberView } from '../../replica/ports.ts'
 import { readRestoreMarker } from '../../replica/restore-marker.ts'
 import type { ClusterUptime, OutageRepair } from '../feature.ts'
 import { suspendMissedRelease } from '../restore/suspend-missed-release.ts'
-import { Histories, type HistoriesDeps } from './histories.ts'
+import { Histories, type HistoriesDeps, type History } from './histories.ts'
+import { PeerReader, type PeerReaderDeps } from './peer-reader.ts'
 import { Quarantine, type QuarantineDeps } from './quarantine.ts'
 import { RestoreFence, type RestoreFenceDeps } from './restore-fence.ts'
 import type { UptimeFile } from './uptime-file.ts'
@@ -19,7 +20,10 @@ const recheckMs = 2_000
 /** A process that has not run for this long was suspended, not just busy. */
 const suspendedMs = 15_000
 
-export type RecoveryDeps = HistoriesDeps & QuarantineDeps & RestoreFenceDeps & { readonly file: UptimeFile }
+export type RecoveryDeps = HistoriesDeps &
+  PeerReaderDeps &
+  QuarantineDeps &
+  RestoreFenceDeps & { readonly file: UptimeFile }
 
 /**
  * Works out with the peers when the whole cluster was down (docs/decisions/080). Invariants:
@@ -30,6 +34,7 @@ export class Recovery implements ClusterUptime {
   readonly quarantine: Quarantine
   readonly #deps: RecoveryDeps
   readonly #histories: Histories
+  readonly #reader: PeerReader
   readonly #fence: RestoreFence
   readonly #repairs: OutageRepair[] = []
   /** The 0.5.0 nodes that have joined after a restore, and have not synced with this node yet. */
@@ -40,6 +45,7 @@ export class Recovery implements ClusterUptime {
   constructor(deps: RecoveryDeps) {
     this.#deps = deps
     this.#histories = new Histories(deps, this.known)
+    this.#reader = new PeerReader(deps)
     this.#fence = new RestoreFence(deps, this.#histories)
     this.quarantine = new Quarantine(deps)
     deps.mesh.membership.onMember(({ type, id, address }) => {
@@ -67,7 +73,7 @@ export class Recovery implements ClusterUptime {
   }
 
   async askPeers(): Promise<boolean> {
-    const answers = await Promise.all(this.#peers().map((peer) => this.#histories.ask(peer)))
+    const answers = await Promise.all(this.#peers().map((peer) => this.#askAndReverse(peer)))
     const nowMs = Math.floor(this.#deps.now().wallMs)
     for (const { periods, isServing } of answers.filter((answer) => answer !== undefined)) {
       this.known.add(periods)
@@ -113,7 +119,11 @@ export class Recovery implements ClusterUptime {
   }
 
   mustCheckPeers(): boolean {
-    return this.#deps.rules.get(restoreMarkerKey) !== undefined || this.#repairs.some((repair) => repair.isPending())
+    return (
+      this.#deps.rules.get(restoreMarkerKey) !== undefined ||
+      this.#repairs.some((repair) => repair.isPending()) ||
+      this.#isReversible()
+    )
   }
 
   /** See `PeerGate`. */
@@ -124,12 +134,25 @@ export class Recovery implements ClusterUptime {
       if (gone.aborted) return
       if (verdict?.kind === 'quarantine') await this.quarantine.impose(address, verdict.root)
       else this.quarantine.lift(address)
-      if (verdict?.kind === 'admit') {
+      if (member && verdict?.kind === 'admit' && (!this.#isReversible() || (await this.#askAndReverse(member)))) {
         if (verdict.isOutdated) this.#unrepaired.add(address)
         return void (await this.repair())
       }
       await delay(recheckMs, undefined, { ref: false })
     }
+  }
+
+  #isReversible(): boolean {
+    return this.#repairs.some((repair) => repair.isReversible())
+  }
+
+  /** Repairs have to see a peer's history first. Once it is part of `known`, it contradicts nothing. */
+  async #askAndReverse(member: MemberView): Promise<History | undefined> {
+    const history = await this.#histories.ask(member)
+    const readRegister = (key: string) => this.#reader.readRegister(member.address, key)
+    if (history?.isServing)
+      await Promise.all(this.#repairs.map((repair) => repair.reverse({ periods: history.periods, readRegister })))
+    return history
   }
 
   /**

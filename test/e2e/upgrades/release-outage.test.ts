@@ -4,7 +4,7 @@ import { promisify } from 'node:util'
 import { expect, test } from 'vitest'
 import { convergence, meshOf } from '../../support/cluster/api.ts'
 import { makeDirectory, startNode, uniqueCluster } from '../../support/cluster/node-process.ts'
-import { readPercentages, shiftClock } from '../../support/cluster/release-clock.ts'
+import { copyDirectory, readPercentages, releaseIn, shiftClock } from '../../support/cluster/release-clock.ts'
 import { buildRelease } from './earlier-programs.ts'
 
 test.each(['SIGTERM', 'SIGKILL'] as const)('0.5.0 releases stand still for two days after %s', async (signal) => {
@@ -25,11 +25,40 @@ test.each(['SIGTERM', 'SIGKILL'] as const)('0.5.0 releases stand still for two d
     await promisify(execFile)(process.execPath, [program, ...command.split(' '), '--url', old.url])
   await old.end(signal)
 
-  const node = await startNode({ ...machine, env: shiftClock(48) })
-  for (const key of ['guarded', 'unguarded'])
-    expect(await readPercentages(node, key, [48, 48.9, 49.1, 50.1]), key).toEqual([5, 5, 25, 100])
-  expect(await readPercentages(node, 'dated', [48])).toEqual([100])
+  for (const dataDir of [copyDirectory(machine.dataDir), machine.dataDir]) {
+    const node = await startNode({ ...machine, dataDir, env: shiftClock(48) })
+    for (const key of ['guarded', 'unguarded'])
+      expect(await readPercentages(node, key, [48, 48.9, 49.1, 50.1]), key).toEqual([5, 5, 25, 100])
+    expect(await readPercentages(node, 'dated', [48])).toEqual([100])
+  }
 })
+
+test.each(['0.5.0', 'current'])(
+  'a copy that has run alone does not rewind the release of a %s cluster',
+  async (version) => {
+    const settings = { cluster: uniqueCluster(), args: ['--multicast', 'off'] }
+    const release = { ...settings, ...(version === '0.5.0' && { program: buildRelease('508efdd') }) }
+    const production = await startNode({ ...release, dataDir: makeDirectory() })
+    const args = [...settings.args, '--seeds', (await meshOf(production)).members[0]?.address ?? '']
+    const dataDir = makeDirectory()
+    const original = await startNode({ ...release, dataDir, args })
+    await releaseIn(original, 20_000)
+    await original.end('SIGTERM')
+    const copy = { ...settings, dataDir: copyDirectory(dataDir) }
+    await expect.poll(() => readPercentages(production, 'f', [0]), { timeout: 60_000 }).toEqual([100])
+
+    const alone = await startNode(copy)
+    expect(await readPercentages(alone, 'f', [0, 1])).toEqual([5, 100])
+    await alone.end('SIGTERM')
+    let isMerged = false
+    const merging = startNode({ ...copy, args })
+      .then((back) => convergence([production, back]))
+      .finally(() => (isMerged = true))
+    while (!isMerged) expect(await readPercentages(production, 'f', [0])).toEqual([100])
+    await merging
+    expect(await readPercentages(production, 'f', [0])).toEqual([100])
+  },
+)
 
 test('a 0.5.0 node that returns after a restore does not skip the steps of a later release', async () => {
   const program = buildRelease('508efdd')

@@ -1,8 +1,9 @@
+import { cpSync } from 'node:fs'
 import { percentageOf } from '../../../src/authoring/releases/plan.ts'
 import type { Rollout } from '../../../src/evaluation/model/model.ts'
 import { weightsOf } from '../../../src/evaluation/model/served.ts'
 import { ask } from './api.ts'
-import type { NodeProcess } from './node-process.ts'
+import { makeDirectory, type NodeProcess } from './node-process.ts'
 
 export const hourMs = 3_600_000
 
@@ -16,4 +17,22 @@ export function shiftClock(hours: number) {
 export async function readPercentages(node: NodeProcess, key: string, hours: readonly number[]) {
   const fallthrough = (await ask(node, 'GET', `/flags/${key}`))?.body.fallthrough as { rollout: Rollout }
   return hours.map((hour) => percentageOf(weightsOf(fallthrough, Date.now() + hour * hourMs), 'on'))
+}
+
+/** Releases the flag `f` to 5%, and to everyone after `ms`. The command's shortest step is a minute. */
+export async function releaseIn(node: NodeProcess, ms: number) {
+  const weights = (on: number) => [
+    { variation: 'on', weight: on },
+    { variation: 'off', weight: 10_000 - on },
+  ]
+  const guards = JSON.parse('[{"event": "error", "against": "off", "then": "off"}]')
+  const schedule = [{ at: new Date(Date.now() + ms).toISOString(), weights: weights(10_000) }]
+  const fallthrough = { rollout: { weights: weights(500), schedule, guards } }
+  await ask(node, 'POST', '/flags', { key: 'f', enabled: true, fallthrough })
+}
+
+export function copyDirectory(original: string): string {
+  const copy = makeDirectory()
+  cpSync(original, copy, { recursive: true })
+  return copy
 }

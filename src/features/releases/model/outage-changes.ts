@@ -1,9 +1,13 @@
-import { splitSchedule } from '../../../authoring/releases/plan.ts'
+import { rolloutOf } from '../../../authoring/edits/keep-hashes.ts'
+import { findRelease, splitSchedule, withoutClock } from '../../../authoring/releases/plan.ts'
 import { atTime, isSuspended, resume, suspend } from '../../../authoring/releases/states.ts'
 import { wallMsOf } from '../../../base/register.ts'
 import type { Period } from '../../../base/uptime.ts'
+import type { RegisterRecord } from '../../../crdt/register.ts'
 import { formatInstant } from '../../../evaluation/compile/time/instant.ts'
+import type { Targeting } from '../../../evaluation/model/model.ts'
 import { servedIn } from '../../../evaluation/model/served.ts'
+import { openEnvelope, unpackData } from '../../../evaluation/ruleset/envelope.ts'
 import { type ClockRelease, changeRollout } from './clock-releases.ts'
 import type { FlagChange } from './guard-stop.ts'
 
@@ -49,4 +53,21 @@ export function resumeAfterOutage(
     { ...planned, release: { ...(planned.release ?? release), asOf } },
     'The release continues.',
   )
+}
+
+/** Adopts the progress in a peer's targeting register, if it stems from the same edit and is further along. */
+export function catchUp(
+  place: ClockRelease,
+  edit: string,
+  { stamp, value }: RegisterRecord,
+  nowMs: number,
+): FlagChange | undefined {
+  const envelope = value ? openEnvelope(value) : undefined
+  if (typeof envelope !== 'object' || (envelope.follows ?? envelope.written ?? stamp) !== edit) return undefined
+  const rollout = rolloutOf((unpackData(envelope) as Targeting | undefined)?.fallthrough)
+  // Versions up to 0.5.0 store no plan.
+  const release = findRelease(rollout) ?? withoutClock(place.release)
+  if (!rollout || release.afterOutage || (release.delayMs ?? 0) >= (place.release.delayMs ?? 0)) return undefined
+  const adopted = { ...rollout, release: { ...release, asOf: formatInstant(nowMs) } }
+  return changeRollout(place, adopted, 'The release catches up with the nodes that kept serving it.')
 }
