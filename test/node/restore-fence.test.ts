@@ -21,7 +21,11 @@ const member = (id: string) => ({ id, address: `${id}:1` }) as MemberView
 function createFence(answers: (History | undefined)[], { isClone = false, others = [] as string[] }) {
   const marker = encodeRestoreMarker('0'.repeat(16), { backupWallMs: 50, restoredWallMs: 100, members: [], isClone })
   const deps = { config: { rejoin: false }, rules: { get: () => marker }, logger: { error() {} } }
-  const histories = { own: () => restored, ask: async () => answers.shift(), livePeers: () => others.map(member) }
+  const histories = {
+    own: () => restored,
+    investigate: async () => answers.shift(),
+    livePeers: () => others.map(member),
+  }
   return new RestoreFence(deps as RestoreFenceDeps, histories)
 }
 

@@ -10,6 +10,8 @@ import { isLive } from '../../mesh/membership/member-table.ts'
 import type { Mesh } from '../../mesh/mesh.ts'
 import type { Collection, MemberView, NodeId } from '../../replica/ports.ts'
 import { readRestoreMarker } from '../../replica/restore-marker.ts'
+import { OlderPeers } from './older-peers.ts'
+import type { PeerReader } from './peer-reader.ts'
 
 /** A healthy peer that ignores this many questions runs 0.5.0 or earlier. */
 const questionsMax = 2
@@ -42,12 +44,14 @@ export interface HistoriesDeps {
 export class Histories {
   readonly #deps: HistoriesDeps
   readonly #uptime: Uptime
+  readonly #olderPeers: OlderPeers
   /** Peers that know the question, so their silence does not mean an earlier release. */
   readonly #current = new BoundedCache<NodeId, true>(membersMax)
 
-  constructor(deps: HistoriesDeps, uptime: Uptime) {
+  constructor(deps: HistoriesDeps, uptime: Uptime, reader: PeerReader) {
     this.#deps = deps
     this.#uptime = uptime
+    this.#olderPeers = new OlderPeers(reader, () => this.livePeers())
   }
 
   own(): History {
@@ -79,6 +83,17 @@ export class Histories {
   /** A peer may return on an earlier release. */
   onGone(id: NodeId): void {
     this.#current.delete(id)
+  }
+
+  /** Like `ask`, but takes the time to look at an older peer's data. */
+  async investigate(member: MemberView): Promise<History | undefined> {
+    const history = await this.ask(member)
+    if (!history?.isOutdated) return history
+    const restoredWallMs = await this.#olderPeers.readRestoredWallMs(member)
+    if (restoredWallMs >= this.own().restoredWallMs) return { ...history, restoredWallMs }
+    const lastSignMs = await this.#olderPeers.findLastSignOfLife(member)
+    if (lastSignMs === undefined) return undefined
+    return { ...history, restoredWallMs, periods: [[0, lastSignMs], ...history.periods] }
   }
 
   /** Returns undefined if the peer is unresponsive. */

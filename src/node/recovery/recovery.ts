@@ -44,8 +44,8 @@ export class Recovery implements ClusterUptime {
 
   constructor(deps: RecoveryDeps) {
     this.#deps = deps
-    this.#histories = new Histories(deps, this.known)
     this.#reader = new PeerReader(deps)
+    this.#histories = new Histories(deps, this.known, this.#reader)
     this.#fence = new RestoreFence(deps, this.#histories)
     this.quarantine = new Quarantine(deps)
     deps.mesh.membership.onMember(({ type, id, address }) => {

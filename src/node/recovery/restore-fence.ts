@@ -21,12 +21,12 @@ export type Verdict =
  */
 export class RestoreFence {
   readonly #deps: RestoreFenceDeps
-  readonly #histories: Pick<Histories, 'ask' | 'livePeers' | 'own'>
+  readonly #histories: Pick<Histories, 'investigate' | 'livePeers' | 'own'>
   readonly #originals = new Map<NodeId, Address>()
   /** Members with data from an unrelated restore, such as a forgotten drill. */
   readonly #strays = new Set<NodeId>()
 
-  constructor(deps: RestoreFenceDeps, histories: Pick<Histories, 'ask' | 'livePeers' | 'own'>) {
+  constructor(deps: RestoreFenceDeps, histories: Pick<Histories, 'investigate' | 'livePeers' | 'own'>) {
     this.#deps = deps
     this.#histories = histories
   }
@@ -36,7 +36,7 @@ export class RestoreFence {
     if (!marker?.restoredWallMs || this.#deps.config.rejoin || marker.members.includes(member.id))
       return { kind: 'admit' }
     const peer = await this.#question(member, marker)
-    if (peer && this.#isSameRestore(peer)) return { kind: 'admit' }
+    if (peer && this.#isSameRestore(peer)) return { kind: 'admit', isOutdated: peer.isOutdated }
     if (!peer || this.#strays.has(member.id) || this.#originals.size > 0) return { kind: 'refuse' }
     const isReturning =
       !peer.isEmpty &&
@@ -49,7 +49,7 @@ export class RestoreFence {
     const answers = await Promise.all(others.map((other) => this.#question(other, marker)))
     if (this.#originals.size > 0) return { kind: 'refuse' }
     const isConfirmed = !peer.lacksPeers && (peer.peers ?? 0) <= others.length + 1 && !answers.includes(undefined)
-    return isConfirmed ? { kind: 'admit' } : { kind: 'quarantine', root: peer.root ?? '' }
+    return isConfirmed ? { kind: 'admit', isOutdated: peer.isOutdated } : { kind: 'quarantine', root: peer.root ?? '' }
   }
 
   /** Returns a member's history, and notes whether it belongs to the original cluster. */
@@ -57,7 +57,7 @@ export class RestoreFence {
     member: MemberView,
     { restoredWallMs, previousWallMs, isClone, members }: RestoreMarker,
   ): Promise<History | undefined> {
-    const peer = await this.#histories.ask(member)
+    const peer = await this.#histories.investigate(member)
     if (!peer || members.includes(member.id)) return peer
     if (this.#isSameRestore(peer)) {
       this.#strays.delete(member.id)
