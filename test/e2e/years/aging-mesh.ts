@@ -48,13 +48,13 @@ export class AgingMesh {
     await this.fill(...args)
   }
 
-  /** Replaces the oldest node with one that has restored a backup in isolation, since a live mesh would reject it. */
+  /** Replaces the oldest node with one that has restored a backup in isolation, and merges it on purpose. */
   async replaceWithOldCopy(backup: string): Promise<void> {
     await this.#machines.shift()?.node.end('SIGTERM')
     const dataDir = makeDirectory()
     const options = { dataDir, cluster: this.#cluster, env: { ...this.time.env, ...frequentFlushes } }
     await (await startNode({ ...options, args: ['--multicast', 'off', '--restore', backup] })).end('SIGTERM')
-    this.#machines.push({ node: await startNode(options), dataDir })
+    this.#machines.push({ node: await startNode({ ...options, args: ['--rejoin'] }), dataDir })
     await convergence(this.nodes)
   }
 
