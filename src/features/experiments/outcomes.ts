@@ -51,7 +51,11 @@ export function keepOutcomes({ catalog, counting, counters, now }: OutcomeDeps):
     inForce,
     publish(ids) {
       counting.checkRun()
-      const news = [...samples.flushOnly(ids, now()), ...(ids.size > 0 ? leftOut.flush(now()) : [])]
+      const news = [
+        ...samples.flushOnly(ids, now()),
+        ...(ids.size > 0 ? leftOut.flush(now()) : []),
+        ...arrived.flushEarly(),
+      ]
       if (news.length > 0) counters.publish(now(), news)
     },
     start() {

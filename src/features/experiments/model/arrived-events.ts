@@ -19,15 +19,17 @@ export class ArrivedEvents implements CounterSource {
   readonly #own = new BoundedCache<string, number>(namesMax)
   readonly #others = new Map<RunId, ReadonlySet<string>>()
   #isChanged = false
+  #hasNewWatchedEvent = false
 
   constructor(run: RunId) {
     this.#run = run
   }
 
-  note(namespace: string, environment: string, event: string, nowMs: number): void {
+  note(namespace: string, environment: string, event: string, nowMs: number, isWatched = false): void {
     const name = nameOf(namespace, environment, event)
     const hour = Math.floor(nowMs / hourMs)
     if (this.#own.get(name) === hour) return
+    this.#hasNewWatchedEvent ||= isWatched && !this.#own.has(name)
     this.#own.set(name, hour)
     this.#isChanged = true
   }
@@ -61,7 +63,13 @@ export class ArrivedEvents implements CounterSource {
   flush(): readonly RegisterChange[] {
     if (!this.#isChanged) return []
     this.#isChanged = false
+    this.#hasNewWatchedEvent = false
     return [{ key: counterKey({ kind, run: this.#run, name: '' }), value: writeJson([...this.#own.keys()]) }]
+  }
+
+  /** A peer that gets a guard's counts early must not go on claiming that nobody reports its event. */
+  flushEarly(): readonly RegisterChange[] {
+    return this.#hasNewWatchedEvent ? this.flush() : []
   }
 
   changeRun(run: RunId): void {

@@ -81,13 +81,13 @@ export class OutcomeTracker implements OutcomeObserver {
    */
   track(outcome: TrackedOutcome, nowMs: number, trust: Trust = {}): Tracked {
     const { namespace, environment, event, context, value, exposure } = outcome
-    if (event !== exposureEvent) this.#arrived.note(namespace, environment, event, nowMs)
+    const flags = this.#watchersOf(namespace, environment).get(event) ?? []
+    if (event !== exposureEvent) this.#arrived.note(namespace, environment, event, nowMs, flags.length > 0)
     const seen = exposure && this.#ruleset.find(namespace, environment, exposure.flag)
     const evaluation = seen && this.#evaluationOf(seen, outcome, exposure?.variation, nowMs)
     const isExposed = evaluation?.reason === 'SPLIT' && evaluation.variation === exposure?.variation
     const exposed = isExposed && assignmentOf(evaluation, context, nowMs)
     if (seen && exposed) this.served(seen, exposed, nowMs, trust)
-    const flags = this.#watchersOf(namespace, environment).get(event) ?? []
     if (flags.length === 0 && !isExposed) return exposure ? 'notSplit' : 'unknownEvent'
     let isSplit = isExposed
     for (const flag of flags) {
