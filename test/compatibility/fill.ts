@@ -275,6 +275,13 @@ export async function fillDeclared(url: string, admin: string): Promise<void> {
     'on held -e production -n shop',
     'off held --hold --reason outage -e production -n shop',
     'keys create orders --role evaluate -e production -n shop',
+    'create untested -n shop',
+    'release untested --steps 5,25,100 --every 1h --guard error --min-events 1 -e production -n shop --yes',
+    'create suspended -n shop',
+    'release suspended --steps 5,25,100 --every 1h -e production -n shop --yes',
+    'off suspended -e production -n shop',
+    'create staff-only -n shop',
+    'target staff-only user-1 --serve on --only -e production -n shop',
     'protect production',
     'freeze staging --until 2099-01-01T00:00:00Z',
   ]

@@ -362,6 +362,7 @@ class Questioner {
       const path = `/flags/first?namespace=new${query}`
       await this.#write(`PATCH ${path}`, { method: 'PATCH', path, body: { enabled: true } })
     }
+    await this.#evaluateIn('shop', 'production', ['untested', 'suspended', 'staff-only'])
   }
 
   async #evaluateIn(namespace: string, environment: string, keys: readonly string[], when = ''): Promise<void> {
