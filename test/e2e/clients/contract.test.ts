@@ -64,6 +64,7 @@ describe('a client', () => {
     ['nodes behind round robin', () => ({ count: 3, delayMs: () => 20 })],
     ['a node with workers', () => ({ args: ['--workers', '2'] })],
     ['a node of 0.4.0', () => ({ root: checkOut('a274a80'), program: undefined })],
+    ['a node of 0.5.0', () => ({ root: checkOut('508efdd'), program: undefined })],
     ['a node of the last release', () => ({ root: checkOut(lastRelease), program: undefined })],
   ] as const)('follows changes of any size at %s, and confirms only what it serves', async ([, options]) => {
     const { send, client, run } = await startBalanced(options())
