@@ -135,6 +135,9 @@ const changing = new Set(
   ['version', 'beforeVersion', 'createdAt', 'updatedAt', 'at', 'countedSince', 'id', 'secret', 'plan'].concat([
     'node',
     'nodes',
+    'dates',
+    'suspendedAt',
+    'delayMs',
     'from',
     'warnings',
   ]),
