@@ -3,6 +3,7 @@ import type { App } from '../http/types.ts'
 import type { Replica } from '../replica/ports.ts'
 import { joinMesh } from './join-mesh.ts'
 import { PeerGate } from './recovery/peer-gate.ts'
+import { isPullResponse } from './recovery/peer-reader.ts'
 import type { Recovery } from './recovery/recovery.ts'
 import { answerRestoreQuestion, restoreAtStartup, type StartupRestoreDeps } from './restore/startup-restore.ts'
 import { logMember } from './telemetry/event-log.ts'
@@ -31,7 +32,12 @@ export async function connectReplica(url: string, deps: ConnectDeps): Promise<()
   mesh.onPacket((from, packet) => isRestoring || gate.onMessage(from, () => replica.onPacket(now(), from, packet)))
   mesh.onBulk((from, frame) => {
     if (recovery.quarantine.includes(from)) replica.onOutsiderBulk(now(), from, frame)
-    else if (!isRestoring) gate.onMessage(from, () => replica.onBulk(now(), from, frame))
+    else if (!isRestoring)
+      gate.onMessage(
+        from,
+        () => replica.onBulk(now(), from, frame),
+        () => isPullResponse(frame),
+      )
   })
   mesh.membership.onMember((event) => {
     logMember(logger, event)

@@ -53,6 +53,11 @@ export interface OutageRepair {
   answer(question: unknown): unknown
   /** Must not reject. */
   run(): Promise<void>
+  /**
+   * Returns the registers to fetch from a new peer before it gets this node's data. Up to 0.5.0, nodes let an automatic
+   * write replace a person's edit, which is lost unless this node has seen it.
+   */
+  listAutomatedRegisters(): readonly string[]
   /** True while the data rests on an outage that a new peer could disprove. */
   isReversible(): boolean
   /** Undoes what the peer disproves, before the two sync. Must not reject. */

@@ -5,9 +5,13 @@ import { wallMsOf } from '../../base/register.ts'
 import { registerKeyOf, resourceKey } from '../../base/register-keys.ts'
 import type { Period } from '../../base/uptime.ts'
 import type { ClusterUptime, OutageRepair, ServingPeer } from '../../node/feature.ts'
+import { listAutomatedRollouts } from './model/automated-rollouts.ts'
 import { type ClockRelease, listClockReleases, type ReleaseSource } from './model/clock-releases.ts'
 import type { FlagChange } from './model/guard-stop.ts'
 import { catchUp, holdForOutage, resumeAfterOutage } from './model/outage-changes.ts'
+
+/** Bounds what each new peer is asked for. */
+const automatedForMs = 30 * 86_400_000
 
 export interface ReleaseRepairDeps {
   readonly source: ReleaseSource
@@ -41,7 +45,7 @@ export class ReleaseRepair implements OutageRepair {
     const outages: Period[] = [[0, uptime.known.list(wallMs)[0]?.[0] ?? wallMs], ...uptime.known.outages(wallMs)]
     // Peers that never had a release did not serve it, however long they were running.
     const listOutages = (place: ClockRelease): Period[] =>
-      unshared.has(identify(place)) ? [[uptime.known.stoppedMs ?? 0, wallMs]] : outages
+      unshared.has(targetingRegister(place)) ? [[uptime.known.stoppedMs ?? 0, wallMs]] : outages
     for (const place of uptime.known.isServing ? [] : this.#listPending()) {
       const outage = listOutages(place).find(([, upMs]) => upMs === wallMs)
       const change = outage && holdForOutage(place, outage)
@@ -49,10 +53,17 @@ export class ReleaseRepair implements OutageRepair {
     }
     for (const place of this.#listPending()) {
       // After the sync, nothing would show that a serving peer did not have the release.
-      const cannotWait = unshared.has(identify(place))
+      const cannotWait = unshared.has(targetingRegister(place))
       const change = resumeAfterOutage(place, listOutages(place), cannotWait || (hadAllNodes && hasAllAnswers), wallMs)
       if (change) await write(change)
     }
+  }
+
+  listAutomatedRegisters(): readonly string[] {
+    const { source, now } = this.#deps
+    const sinceMs = now().wallMs - automatedForMs
+    const automated = listAutomatedRollouts(source.ruleset).filter(({ writtenMs }) => writtenMs > sinceMs)
+    return [...new Set([...automated, ...this.#listPending()].map(targetingRegister))]
   }
 
   isReversible(): boolean {
@@ -64,8 +75,7 @@ export class ReleaseRepair implements OutageRepair {
     const { uptime, now, write } = this.#deps
     const changes = this.#listDelayed().map(async ({ place, edit }) => {
       if (!uptime.known.isContradicted(periods, wallMsOf(edit), now().wallMs)) return undefined
-      const resource = resourceKey('flag', place.flag.namespace, place.flag.key)
-      const theirs = await readRegister(registerKeyOf(resource, `targeting|${place.environment}`))
+      const theirs = await readRegister(targetingRegister(place))
       return theirs && catchUp(place, edit, theirs, now().wallMs)
     })
     for (const change of await Promise.all(changes)) if (change) await write(change)
@@ -114,7 +124,7 @@ export class ReleaseRepair implements OutageRepair {
     const checks = this.#listPending().map(async (place) => {
       const name = [place.flag.namespace, place.flag.key, place.environment] as const
       const answers = await this.#deps.uptime.askRepairs({ servesEdit: [...name, this.#lastEdit(...name)] })
-      return answers.includes(false) && !answers.includes(true) ? [identify(place)] : []
+      return answers.includes(false) && !answers.includes(true) ? [targetingRegister(place)] : []
     })
     return new Set((await Promise.all(checks)).flat())
   }
@@ -126,6 +136,6 @@ export class ReleaseRepair implements OutageRepair {
   }
 }
 
-function identify({ flag, environment }: ClockRelease): string {
-  return JSON.stringify([flag.namespace, flag.key, environment])
+function targetingRegister({ flag, environment }: Pick<ClockRelease, 'flag' | 'environment'>): string {
+  return registerKeyOf(resourceKey('flag', flag.namespace, flag.key), `targeting|${environment}`)
 }

@@ -1,3 +1,4 @@
+import { setTimeout as delay } from 'node:timers/promises'
 import { BoundedCache } from '../../base/cache/bounded-cache.ts'
 import type { Now } from '../../base/clock.ts'
 import { isObject } from '../../base/is-object.ts'
@@ -15,6 +16,14 @@ import type { PeerReader } from './peer-reader.ts'
 
 /** A healthy peer that ignores this many questions runs 0.5.0 or earlier. */
 const questionsMax = 2
+/** Finding that out takes 3 seconds, and a starting peer only waits 10 for its first sync, so reuse the result. */
+const olderForMs = 10_000
+/** A peer answers in order, so a marker that is this much later than its counters does not exist. */
+const markerLagMs = 500
+/** After a power cut, machines come back within this time of each other. */
+const bootMsMax = 300_000
+/** A shorter gap in a peer's counters is a restart or a lull, rather than an outage. */
+const counterGapMsMax = 120_000
 
 /** What a node tells its peers about its data. */
 export interface History {
@@ -47,6 +56,8 @@ export class Histories {
   readonly #olderPeers: OlderPeers
   /** Peers that know the question, so their silence does not mean an earlier release. */
   readonly #current = new BoundedCache<NodeId, true>(membersMax)
+  /** When each peer last turned out to run an earlier release, by the monotonic clock. */
+  readonly #older = new BoundedCache<NodeId, number>(membersMax)
 
   constructor(deps: HistoriesDeps, uptime: Uptime, reader: PeerReader) {
     this.#deps = deps
@@ -83,33 +94,47 @@ export class Histories {
   /** A peer may return on an earlier release. */
   onGone(id: NodeId): void {
     this.#current.delete(id)
-  }
-
-  /** Like `ask`, but takes the time to look at an older peer's data. */
-  async investigate(member: MemberView): Promise<History | undefined> {
-    const history = await this.ask(member)
-    if (!history?.isOutdated) return history
-    const restoredWallMs = await this.#olderPeers.readRestoredWallMs(member)
-    if (restoredWallMs >= this.own().restoredWallMs) return { ...history, restoredWallMs }
-    const lastSignMs = await this.#olderPeers.findLastSignOfLife(member)
-    if (lastSignMs === undefined) return undefined
-    return { ...history, restoredWallMs, periods: [[0, lastSignMs], ...history.periods] }
+    this.#older.delete(id)
   }
 
   /** Returns undefined if the peer is unresponsive. */
-  async ask({ id, address, incarnation }: MemberView): Promise<History | undefined> {
+  async ask(member: MemberView): Promise<History | undefined> {
+    const history = await this.#askOrGuess(member)
+    const [startedMs, { stoppedMs }] = [estimateStart(member), this.#uptime]
+    const hasJustStarted = stoppedMs && startedMs > Math.max(stoppedMs, this.#deps.now().wallMs - bootMsMax)
+    if (!history?.isOutdated || !hasJustStarted) return history
+    // An older peer does not notice an outage, so it must not hide one by coming back a little earlier.
+    const lastSignMs = await this.#olderPeers.findLastSignOfLife(member)
+    const wasDown = lastSignMs !== undefined && startedMs - Math.max(lastSignMs, stoppedMs) > counterGapMsMax
+    return wasDown ? { ...history, periods: [[0, lastSignMs]], isServing: false } : history
+  }
+
+  /** Like `ask`, but also finds out what an older peer was doing at the time of a restore. */
+  async investigate(member: MemberView): Promise<History | undefined> {
+    const history = await this.#askOrGuess(member)
+    if (!history?.isOutdated) return history
+    const reading = this.#olderPeers.readRestoredWallMs(member)
+    const lastSignMs = await this.#olderPeers.findLastSignOfLife(member)
+    if (lastSignMs === undefined) return undefined
+    const restoredWallMs = await Promise.race([reading, delay(markerLagMs, 0)])
+    return { ...history, restoredWallMs, periods: [[0, lastSignMs], ...history.periods] }
+  }
+
+  async #askOrGuess(member: MemberView): Promise<History | undefined> {
     const { mesh, now } = this.#deps
-    for (let asked = 0; asked < questionsMax; asked++) {
+    const { id, address } = member
+    const isOlder = () =>
+      !this.#current.has(id) && now().monotonicMs - (this.#older.get(id) ?? Number.NEGATIVE_INFINITY) < olderForMs
+    for (let asked = 0; asked < questionsMax && !isOlder(); asked++) {
       const answer = await mesh.questions.ask(address, { historyFor: mesh.membership.self.id })
       if (!isObject(answer) || !Array.isArray(answer.periods) || !answer.periods.every(isPeriod)) continue
       this.#current.set(id, true)
       return answer as unknown as History
     }
     if (this.#current.has(id) || this.livePeers().find((peer) => peer.id === id)?.state !== 'alive') return undefined
-    // In every release, a member's incarnation starts at the second in which its process did.
-    const period: Period = [(incarnation + 1) * 1_000, Math.floor(now().wallMs)]
+    if (!isOlder()) this.#older.set(id, now().monotonicMs)
     return {
-      periods: [period],
+      periods: [[estimateStart(member), Math.floor(now().wallMs)]],
       isServing: true,
       isEmpty: false,
       restoredWallMs: 0,
@@ -117,4 +142,9 @@ export class Histories {
       isOutdated: true,
     }
   }
+}
+
+/** In every release, a member's incarnation starts at the second in which its process did. */
+function estimateStart({ incarnation }: MemberView): number {
+  return (incarnation + 1) * 1_000
 }

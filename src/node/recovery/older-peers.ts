@@ -1,3 +1,4 @@
+import { setTimeout as delay } from 'node:timers/promises'
 import { BoundedCache } from '../../base/cache/bounded-cache.ts'
 import { membersMax } from '../../base/limits.ts'
 import { wallMsOf } from '../../base/register.ts'
@@ -10,7 +11,8 @@ import { readRestoreMarker } from '../../replica/restore-marker.ts'
 import type { PeerReader } from './peer-reader.ts'
 
 /** A peer opens its counters shortly after it starts. If it ignores this many scans, its release has none. */
-const silentScansMax = 3
+const scansMax = 3
+const retryMs = 300
 /** An incarnation starts at the second in which the process did, but grows whenever the member refutes a suspicion. */
 const incarnationSlackMs = 2_000
 
@@ -49,11 +51,14 @@ export class OlderPeers {
       const writtenMs = wallMsOf(record.stamp)
       if (writtenMs > lastMs && this.#isFromEarlierProcess(record, member)) lastMs = writtenMs
     }
-    for (let scans = 0; scans < silentScansMax; scans++) {
+    let wasBusy = false
+    for (let scans = 0; scans < scansMax; scans++) {
       const outcome = await this.#reader.scanCounters(member.address, visit)
-      if (outcome !== 'silent') return outcome === 'done' ? lastMs : undefined
+      if (outcome === 'done') return lastMs
+      wasBusy ||= outcome === 'busy'
+      await delay(retryMs)
     }
-    return lastMs
+    return wasBusy ? undefined : lastMs
   }
 
   /** A running process speaks for itself: it may have returned after a disaster just before `member` did. */

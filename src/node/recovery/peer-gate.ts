@@ -11,11 +11,17 @@ export interface PeerGateDeps {
   readonly onMember: (event: MemberEvent) => void
 }
 
+interface Waiting {
+  readonly gone: AbortController
+  readonly essentials: (() => void)[]
+  readonly messages: (() => void)[]
+}
+
 /** Hides a new member from the replica until it has passed a check, so that no data flows in either direction. */
 export class PeerGate {
   readonly #deps: PeerGateDeps
   readonly #admitted = new Set<Address>()
-  readonly #waiting = new Map<Address, { readonly gone: AbortController; readonly messages: (() => void)[] }>()
+  readonly #waiting = new Map<Address, Waiting>()
 
   constructor(deps: PeerGateDeps) {
     this.#deps = deps
@@ -35,20 +41,24 @@ export class PeerGate {
     }
   }
 
-  onMessage(from: Address, deliver: () => void): void {
-    const held = this.#waiting.get(from)?.messages
+  /** `isEssential` exempts a message from being displaced by later ones. */
+  onMessage(from: Address, deliver: () => void, isEssential?: () => boolean): void {
+    const waiting = this.#waiting.get(from)
+    const held =
+      waiting && waiting.essentials.length < heldMessagesMax && isEssential?.() ? waiting.essentials : waiting?.messages
     if (held && held.push(deliver) > heldMessagesMax) held.shift()
     if (!held && (this.#admitted.has(from) || !this.#deps.mustCheck())) deliver()
   }
 
   async #checkAndAdmit(event: MemberEvent): Promise<void> {
-    const [gone, messages] = [new AbortController(), [] as (() => void)[]]
-    this.#waiting.set(event.address, { gone, messages })
+    const waiting: Waiting = { gone: new AbortController(), essentials: [], messages: [] }
+    const { gone, essentials, messages } = waiting
+    this.#waiting.set(event.address, waiting)
     await this.#deps.check(event.address, gone.signal)
     if (gone.signal.aborted) return
     this.#waiting.delete(event.address)
     this.#admit(event)
-    for (const deliver of messages) deliver()
+    for (const deliver of [...essentials, ...messages]) deliver()
   }
 
   #admit(event: MemberEvent): void {

@@ -5,6 +5,7 @@ import type { RegisterRecord } from '../../crdt/register.ts'
 import { RegisterMap } from '../../crdt/register-map.ts'
 import type { Mesh } from '../../mesh/mesh.ts'
 import { neverForgot } from '../../replica/deletion-horizon.ts'
+import { keysServedMax } from '../../replica/exchange/record-fetcher.ts'
 import { SyncSession } from '../../replica/exchange/sync-session.ts'
 import { wireWallMs } from '../../replica/gossip/outbox.ts'
 import type { Address } from '../../replica/ports.ts'
@@ -21,7 +22,7 @@ export interface PeerReaderDeps {
   readonly now: () => Now
 }
 
-/** Looks at a peer's data before the `PeerGate` admits it. Nothing is merged, and the peer may run any release. */
+/** Looks at a peer's data before the `PeerGate` admits it. The peer may run any release. */
 export class PeerReader {
   readonly #deps: PeerReaderDeps
 
@@ -33,6 +34,12 @@ export class PeerReader {
     return this.#request(address, rules, { kind: 'pull', keys: [key] }, (frame) =>
       frame.kind === 'records' ? frame.records.find((record) => record.key === key) : undefined,
     )
+  }
+
+  /** The response waits at the `PeerGate` like any other frame, and is merged once the peer is admitted. */
+  prefetch(address: Address, keys: readonly string[]): void {
+    for (let at = 0; at < keys.length; at += keysServedMax)
+      this.#deps.mesh.sendBulk(address, encodeFrame({ kind: 'pull', keys: keys.slice(at, at + keysServedMax) }, rules))
   }
 
   /** Receives all counters by syncing as an empty node. */
@@ -79,4 +86,9 @@ export class PeerReader {
     mesh.sendBulk(address, encodeFrame(request, collection))
     return promise.finally(stopListening)
   }
+}
+
+export function isPullResponse(bytes: Uint8Array): boolean {
+  const frame = readCollectionIndex(bytes) === rules && decodeFrame(bytes)
+  return typeof frame === 'object' && frame.kind === 'records'
 }

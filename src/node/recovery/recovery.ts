@@ -52,6 +52,11 @@ export class Recovery implements ClusterUptime {
       this.quarantine.lift(address)
       this.#unrepaired.delete(address)
       if (type !== 'up') this.#histories.onGone(id)
+      else
+        this.#reader.prefetch(
+          address,
+          this.#repairs.flatMap((repair) => repair.listAutomatedRegisters()),
+        )
     })
   }
 

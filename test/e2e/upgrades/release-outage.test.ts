@@ -2,8 +2,8 @@ import { execFile } from 'node:child_process'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { expect, test } from 'vitest'
-import { convergence, meshOf } from '../../support/cluster/api.ts'
-import { makeDirectory, startNode, uniqueCluster } from '../../support/cluster/node-process.ts'
+import { ask, convergence, meshOf } from '../../support/cluster/api.ts'
+import { makeDirectory, type NodeProcess, startNode, uniqueCluster } from '../../support/cluster/node-process.ts'
 import { copyDirectory, readPercentages, releaseIn, shiftClock } from '../../support/cluster/release-clock.ts'
 import { buildRelease } from './earlier-programs.ts'
 
@@ -84,4 +84,43 @@ test('a 0.5.0 node that returns after a restore does not skip the steps of a lat
   const nodes = [restored, await startNode({ ...machine, program, env, args: [...machine.args, ...seeds] })]
   await convergence(nodes)
   for (const node of nodes) await expect.poll(() => readPercentages(node, 'f', [48, 48.9, 49.1])).toEqual([5, 5, 25])
+})
+
+/** Starts a current and a 0.5.0 node. Their functions start them again, with their clocks some hours ahead. */
+async function startMixedCluster() {
+  const [program, cluster] = [buildRelease('508efdd'), uniqueCluster()]
+  const createMachine = (release: { program?: string }) => {
+    const dataDir = makeDirectory()
+    return async (hours: number, seed?: NodeProcess) => {
+      const seeds = seed ? ['--seeds', (await meshOf(seed)).members[0]?.address ?? ''] : []
+      return startNode({ ...release, dataDir, cluster, env: shiftClock(hours), args: ['--multicast', 'off', ...seeds] })
+    }
+  }
+  const [startCurrent, startOld] = [createMachine({}), createMachine({ program })]
+  const current = await startCurrent(0)
+  const old = await startOld(0, current)
+  await releaseIn(current, 3_600_000)
+  await convergence([current, old])
+  return { current, old, startCurrent, startOld }
+}
+
+test('a 0.5.0 node that comes back first does not hide an outage', async () => {
+  const { current, old, startCurrent, startOld } = await startMixedCluster()
+  await current.end('SIGTERM')
+  await old.end('SIGTERM')
+  const first = await startOld(5)
+  const nodes = [first, await startCurrent(5, first)]
+  await convergence(nodes)
+  for (const node of nodes) await expect.poll(() => readPercentages(node, 'f', [5, 5.9, 6.1])).toEqual([5, 5, 100])
+})
+
+test('resuming after an outage does not overwrite an edit that only a 0.5.0 node has', async () => {
+  const { current, old, startCurrent, startOld } = await startMixedCluster()
+  await current.end('SIGTERM')
+  expect(await ask(old, 'PATCH', '/flags/f', { fallthrough: { variation: 'off' } })).toMatchObject({ status: 200 })
+  await old.end('SIGTERM')
+  const first = await startCurrent(5)
+  const nodes = [first, await startOld(5, first)]
+  await convergence(nodes)
+  for (const node of nodes) expect((await ask(node, 'GET', '/flags/f'))?.body.fallthrough).toEqual({ variation: 'off' })
 })
