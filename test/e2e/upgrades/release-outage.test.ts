@@ -116,11 +116,15 @@ test('a 0.5.0 node that comes back first does not hide an outage', async () => {
 
 test('resuming after an outage does not overwrite an edit that only a 0.5.0 node has', async () => {
   const { current, old, startCurrent, startOld } = await startMixedCluster()
+  // Whether an edit is lost depends on the order of the records in a sync, so try many.
+  const keys = Array.from({ length: 20 }, (_, i) => `f${i}`)
+  for (const key of keys) await releaseIn(current, 3_600_000, key)
+  await convergence([current, old])
   await current.end('SIGTERM')
-  expect(await ask(old, 'PATCH', '/flags/f', { fallthrough: { variation: 'off' } })).toMatchObject({ status: 200 })
+  const fallthrough = { variation: 'off' }
+  for (const key of keys) await ask(old, 'PATCH', `/flags/${key}`, { fallthrough })
   await old.end('SIGTERM')
   const first = await startCurrent(5)
-  const nodes = [first, await startOld(5, first)]
-  await convergence(nodes)
-  for (const node of nodes) expect((await ask(node, 'GET', '/flags/f'))?.body.fallthrough).toEqual({ variation: 'off' })
+  await convergence([first, await startOld(5, first)])
+  for (const key of keys) expect((await ask(first, 'GET', `/flags/${key}`))?.body.fallthrough).toEqual(fallthrough)
 })

@@ -19,8 +19,8 @@ export async function readPercentages(node: NodeProcess, key: string, hours: rea
   return hours.map((hour) => percentageOf(weightsOf(fallthrough, Date.now() + hour * hourMs), 'on'))
 }
 
-/** Releases the flag `f` to 5%, and to everyone after `ms`. The command's shortest step is a minute. */
-export async function releaseIn(node: NodeProcess, ms: number) {
+/** Releases a flag to 5%, and to everyone after `ms`. The command's shortest step is a minute. */
+export async function releaseIn(node: NodeProcess, ms: number, key = 'f') {
   const weights = (on: number) => [
     { variation: 'on', weight: on },
     { variation: 'off', weight: 10_000 - on },
@@ -28,7 +28,7 @@ export async function releaseIn(node: NodeProcess, ms: number) {
   const guards = JSON.parse('[{"event": "error", "against": "off", "then": "off"}]')
   const schedule = [{ at: new Date(Date.now() + ms).toISOString(), weights: weights(10_000) }]
   const fallthrough = { rollout: { weights: weights(500), schedule, guards } }
-  await ask(node, 'POST', '/flags', { key: 'f', enabled: true, fallthrough })
+  await ask(node, 'POST', '/flags', { key, enabled: true, fallthrough })
 }
 
 export function copyDirectory(original: string): string {
