@@ -11,7 +11,7 @@ export function languagesTable(): string {
     names[sdk],
     ...columns.map(({ ns }) => (ns[sdk] === undefined ? 'not measured' : `${count(ns[sdk])} ns`)),
   ])
-  const ratios = ['Speed of Flags compared with the fastest other SDK', ...columns.map(({ ratio }) => `${ratio} times`)]
+  const ratios = ['Speedup over the next fastest SDK', ...columns.map(({ ratio }) => `${ratio} times`)]
   const head = ['SDK', 'Python', 'Go', 'Java', 'Java, two threads']
   return `${tableOf([head, ...rows, ratios])}\n\nMachine: ${machine}, load ${loadBefore}.`
 }

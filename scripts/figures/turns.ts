@@ -12,7 +12,7 @@ export function turnsTable(): string {
     ['Median time, 6 nodes in 3 regions with round trips of 80 and 150 ms', ...medians(turns.regions)],
     [`Median time, ${turns.nodes} nodes`, ...medians(turns.large)],
     ['The first write after a crash', ...turns.crash.map(({ firstMs }) => ms(firstMs))],
-    ['The slowest of the next 20', ...turns.crash.map(({ laterMs }) => ms(laterMs))],
+    ['The slowest of the next 20 writes', ...turns.crash.map(({ laterMs }) => ms(laterMs))],
   ]
   return tableOf(rows.map((row) => row.toSpliced(1, 1)))
 }

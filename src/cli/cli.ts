@@ -6,8 +6,8 @@ import { processTerminal, type Terminal } from './output/terminal.ts'
 
 const serveHelp = `Usage: flags-mesh [serve] [options]
 
-Runs one node of a mesh, with its API and its dashboard, until SIGINT or SIGTERM.
-Each setting is an option and a variable; the option wins.
+Runs a cluster node, including the API and dashboard, until SIGINT or SIGTERM.
+Configure it with options or environment variables. Options take precedence.
 
 ${describeConfig()}
   --help                    This page.

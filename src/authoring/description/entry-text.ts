@@ -78,7 +78,7 @@ export function environmentSentence(entry: LoggedChange, time: TimeText): string
   if (entry.kind !== 'protection' && entry.kind !== 'environment') return undefined
   const environment = environmentOfEntry(entry)
   const home = entry.namespace === allNamespaces ? 'all namespaces' : entry.namespace
-  const place = home === 'default' ? environment : `${environment} of ${home}`
+  const place = home === 'default' ? environment : `${environment} in ${home}`
   if (entry.kind === 'environment') return `Environment ${place} ${changeVerb(entry)}`
   const { approvals, frozen, keyPattern, defaultAlgorithm } = (entry.after ?? {}) as Protection
   if (defaultAlgorithm) return `New percentages in ${entry.key} use the algorithm ${defaultAlgorithm}`

@@ -37,7 +37,7 @@ type Result = Readonly<Record<string, unknown>> &
 /** `eval` and `why`. */
 export function addEvaluateCommands(program: Command, start: Start): void {
   const evaluating = (name: string, description: string) =>
-    addConnectionOptions(program.command(name).description(description), 'namespace', 'environment')
+    addConnectionOptions(program.command(name).description(description), 'namespace', 'readEnvironment')
       .option('-u, --user <key>', "the user's targeting key")
       .option(
         '-c, --context <json>',

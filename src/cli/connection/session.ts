@@ -51,6 +51,7 @@ const scopeHelp = {
   namespaces: ['-n, --namespace <name>', 'namespace (default: all)'],
   mesh: ['-n, --namespace <name>', 'namespace (default: all; without init: default)'],
   environment: ['-e, --environment <name>', 'environment (default: default; after init, changes need one)'],
+  readEnvironment: ['-e, --environment <name>', 'environment (default: default)'],
   environments: ['-e, --environment <name>', 'environment (default: all)'],
 } as const
 

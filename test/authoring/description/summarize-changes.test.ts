@@ -69,7 +69,7 @@ test.each([
   ['production now requires 1 approval', { after: { approvals: 1 } }],
   ['production no longer requires approval', { before: { approvals: 1 }, after: null }],
   [
-    'production of shop is frozen from 2027-01-01 until 2027-01-03',
+    'production in shop is frozen from 2027-01-01 until 2027-01-03',
     { namespace: 'shop', after: { frozen: { from: '2027-01-01', until: '2027-01-03' } } },
   ],
   ['New keys in shop must match [a-z]+', { namespace: '', key: 'shop', after: { keyPattern: '[a-z]+' } }],

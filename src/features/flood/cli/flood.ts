@@ -34,14 +34,21 @@ export function addFloodCommand(program: Command, start: Start, env: NodeJS.Proc
     .description('generate load on every node and report the results')
     .option('--discover', 'discover the cluster by multicast, using node settings (FLAGS_CLUSTER, FLAGS_MESH_KEY …)')
     .option('--seeds <urls>', 'URLs of known nodes (default: --url)')
-    .addOption(new Option('--route <names...>', 'kinds of evaluation').choices(floodRoutes).default(['evaluate']))
+    .addOption(
+      new Option(
+        '--route <names...>',
+        'endpoints to call: POST /evaluate, GET /flags/KEY/evaluate, or OFREP for one flag or for all',
+      )
+        .choices(floodRoutes)
+        .default(['evaluate']),
+    )
     .option('--contexts <file>', 'JSON file with a list of contexts, or one per line (default: generated)')
     .option('--rate <number>', 'total requests per second across all nodes (default: unlimited)', positive)
     .option('--seconds <number>', 'duration', positive, 10)
     .option('--connections <number>', 'total connections across all nodes', positive, 64)
     .option('--threads <number>', 'sending threads', positive, Math.max(1, availableParallelism() - 1))
     .option('--report <file>', 'write an HTML page with charts')
-  addConnectionOptions(command, 'namespace', 'environment').action(
+  addConnectionOptions(command, 'namespace', 'readEnvironment').action(
     start(async (session, options: FloodOptions) => {
       const { rate = null, seconds, connections, threads, report } = options
       const known = options.discover ? await discover(env) : options.seeds

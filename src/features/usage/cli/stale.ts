@@ -88,7 +88,7 @@ function describe(report: StaleReport, find: FindSource | undefined): string {
   const table = formatTable([head, ...rows])
   const isYoung = Date.parse(countedSince) > Date.now() - days * 86_400_000
   const notice = [
-    isYoung ? `Evaluations are counted only since ${countedSince}. Use fewer --days.\n` : '',
+    isYoung ? `Evaluations have been counted only since ${countedSince}. Try a lower --days.\n` : '',
     skipped ? `Not checked: ${skipped.join(', ')}. That takes read access to every environment there.\n` : '',
   ].join('')
   if (partial)

@@ -17,7 +17,7 @@ export function addUsageCommand(program: Command, start: Start): void {
     .description('show how often a flag was evaluated, with which results and by which services')
     .argument('<key>', 'flag key')
     .option('--days <number>', 'period to report on', parseCount, 7)
-  addConnectionOptions(usage, 'namespace', 'environment').action(
+  addConnectionOptions(usage, 'namespace', 'environments').action(
     start(async ({ api, namespace, environment, print }, key: string, { days }: { readonly days: number }) => {
       const path = pathOf('flags', key, 'usage')
       if (days === 0) throw new UsageError('--days must be at least 1.')
