@@ -67,6 +67,8 @@ export interface OutageRepair {
 /** A new peer that was serving flags before it met this node. */
 export interface ServingPeer {
   readonly periods: readonly Period[]
+  /** When it stopped serving, if it is only starting again. */
+  readonly stoppedMs: number | undefined
   readRegister(key: string): Promise<RegisterRecord | undefined>
 }
 

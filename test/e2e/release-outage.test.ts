@@ -153,3 +153,37 @@ test('an edit that the first node back has missed does not bring back the old da
   expect((await ask(first, 'GET', '/flags/f'))?.body.rules).toHaveLength(1)
   await expect.poll(() => percentages(first, 24, 24.9, 25.1)).toEqual([5, 5, 25])
 })
+
+test('a stale node that starts first after a move does not rewind the others', async () => {
+  const [cluster, dirA, dirB] = [uniqueCluster(), makeDirectory(), makeDirectory()]
+  const a = await createMachine(cluster, dirA)(0)
+  const b = await createMachine(cluster, dirB)(0, a)
+  await releaseIn(b, 20_000)
+  await b.end('SIGTERM')
+  await expect.poll(() => percentages(a, 0)).toEqual([100])
+  await a.end('SIGTERM')
+  const stale = await createMachine(cluster, copyDirectory(dirB))(5)
+  expect(await percentages(stale, 5)).toEqual([5])
+  await convergence([stale, await createMachine(cluster, copyDirectory(dirA))(5, stale)])
+  expect(await percentages(stale, 5)).toEqual([100])
+})
+
+test('a restore counts neither a short outage nor one before the backup as served', async () => {
+  const cluster = uniqueCluster()
+  const start = createMachine(cluster)
+  const original = await start(0)
+  await release(original)
+  await run(original, 'create', 'waiting')
+  await run(original, 'release', 'waiting', '--every', '1h', '--guard', 'error', '--min-users', '1')
+  await original.end('SIGTERM')
+  const [restarted, file] = [await start(5), join(makeDirectory(), 'flags.backup')]
+  await run(restarted, 'backup', file)
+  await restarted.end('SIGKILL')
+
+  const restored = await createMachine(cluster)(5.8)
+  expect(await run(restored, 'restore-backup', file)).toMatchObject({ code: 0 })
+  await expect.poll(() => percentages(restored, 6.7, 6.9)).toEqual([5, 25])
+  const { rollouts } = (await ask(restored, 'GET', '/guards'))?.body ?? {}
+  const [, { waiting }] = rollouts as [unknown, { waiting: { until: string } }]
+  expect(Date.parse(waiting.until) - Date.now()).toBeGreaterThan(6.7 * hourMs)
+})

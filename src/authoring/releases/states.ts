@@ -48,6 +48,17 @@ export function isFinished({ weights }: Rollout, { variation, percentages }: Rel
   return percentageOf(weights, variation) >= Math.max(...percentages)
 }
 
+/** A quick restart that takes less than this share of a step is not worth a new version of the flag. */
+const ignoredShare = 0.1
+
+/** True if a release has to make up for a time in which the whole cluster was down. */
+export function isDelayedByOutage(rollout: Rollout, release: Release, downMs: number, upMs: number): boolean {
+  const [next] = splitSchedule(atTime(rollout, downMs), release).own
+  if (!next || downMs >= upMs || isSuspended(release, downMs)) return false
+  const { everyMs = Date.parse(next.at) - downMs } = release
+  return Date.parse(next.at) <= upMs || upMs - downMs >= ignoredShare * everyMs
+}
+
 /** Takes the release's steps after `offMs` out of the schedule, so that no client can run them. */
 export function suspend(rollout: Rollout, release: Release, offMs: number): Rollout {
   const later = splitSchedule(rollout, release).own.filter(({ at }) => Date.parse(at) > offMs)

@@ -71,12 +71,13 @@ export class ReleaseRepair implements OutageRepair {
   }
 
   /** A node that has started alone, as on a copied data directory, must not rewind the cluster that it joins later. */
-  async reverse({ periods, readRegister }: ServingPeer): Promise<void> {
+  async reverse({ periods, stoppedMs, readRegister }: ServingPeer): Promise<void> {
     const { uptime, now, write } = this.#deps
     const changes = this.#listDelayed().map(async ({ place, edit }) => {
-      if (!uptime.known.isContradicted(periods, wallMsOf(edit), now().wallMs)) return undefined
+      if (!uptime.known.isContradicted(periods, wallMsOf(edit), uptime.known.stoppedMs ?? now().wallMs))
+        return undefined
       const theirs = await readRegister(targetingRegister(place))
-      return theirs && catchUp(place, edit, theirs, now().wallMs)
+      return theirs && catchUp(place, { edit, record: theirs, stoppedMs }, now().wallMs)
     })
     for (const change of await Promise.all(changes)) if (change) await write(change)
   }

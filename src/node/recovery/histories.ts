@@ -29,6 +29,8 @@ const counterGapMsMax = 120_000
 export interface History {
   readonly periods: readonly Period[]
   readonly isServing: boolean
+  /** When it stopped serving, unless it is serving or never has. */
+  readonly stoppedMs?: number | undefined
   readonly isEmpty: boolean
   readonly restoredWallMs: number
   /** The ID of the backup, if the node runs with `--restore`. */
@@ -71,6 +73,7 @@ export class Histories {
     return {
       periods: this.#uptime.list(now().wallMs),
       isServing: this.#uptime.isServing,
+      stoppedMs: this.#uptime.stoppedMs,
       isEmpty: rules.root() === emptyRoot,
       restoredWallMs: readRestoreMarker(rules)?.restoredWallMs ?? 0,
       restoreOption: config.restore && (rules.get(restoreMarkerKey)?.stamp.slice(-16) ?? null),
@@ -106,7 +109,7 @@ export class Histories {
     // An older peer does not notice an outage, so it must not hide one by coming back a little earlier.
     const lastSignMs = await this.#olderPeers.findLastSignOfLife(member)
     const wasDown = lastSignMs !== undefined && startedMs - Math.max(lastSignMs, stoppedMs) > counterGapMsMax
-    return wasDown ? { ...history, periods: [[0, lastSignMs]], isServing: false } : history
+    return wasDown ? { ...history, periods: [[0, lastSignMs]], isServing: false, stoppedMs: lastSignMs } : history
   }
 
   /** Like `ask`, but also finds out what an older peer was doing at the time of a restore. */

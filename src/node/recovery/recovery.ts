@@ -104,8 +104,8 @@ export class Recovery implements ClusterUptime {
     if (this.known.isServing || this.#isWaking || this.quarantine.reason() || rules.root() === emptyRoot) return
     this.known.startServing(now().wallMs)
     // For restored data, the outage began with the backup.
-    const backupWallMs = readRestoreMarker(rules)?.backupWallMs
-    if (backupWallMs) this.known.add([[backupWallMs, backupWallMs]])
+    const { backupWallMs, uptime = [] } = readRestoreMarker(rules) ?? {}
+    if (backupWallMs) this.known.add([...uptime, [backupWallMs, backupWallMs]])
     void this.save()
     void this.askPeers()
   }
@@ -155,8 +155,9 @@ export class Recovery implements ClusterUptime {
   async #askAndReverse(member: MemberView): Promise<History | undefined> {
     const history = await this.#histories.ask(member)
     const readRegister = (key: string) => this.#reader.readRegister(member.address, key)
-    if (history?.isServing)
-      await Promise.all(this.#repairs.map((repair) => repair.reverse({ periods: history.periods, readRegister })))
+    const { periods = [], isServing, stoppedMs } = history ?? {}
+    if (isServing || stoppedMs)
+      await Promise.all(this.#repairs.map((repair) => repair.reverse({ periods, stoppedMs, readRegister })))
     return history
   }
 

@@ -1,7 +1,7 @@
 import { rolloutOf } from '../../authoring/edits/keep-hashes.ts'
 import { matchReleaseCommand } from '../../authoring/releases/match-release-command.ts'
 import { findRelease } from '../../authoring/releases/plan.ts'
-import { atTime, isSuspended, suspend } from '../../authoring/releases/states.ts'
+import { atTime, isDelayedByOutage, suspend } from '../../authoring/releases/states.ts'
 import { wallMsOf } from '../../base/register.ts'
 import type { RegisterRecord } from '../../crdt/register.ts'
 import { makeStamp, stampAfter } from '../../crdt/stamp.ts'
@@ -9,7 +9,7 @@ import type { Targeting } from '../../evaluation/model/model.ts'
 import { openEnvelope, packData, unpackData } from '../../evaluation/ruleset/envelope.ts'
 
 /**
- * Returns a replacement for a record whose release would skip the steps that fell due after the backup. The release
+ * Returns a replacement for a record whose release would count the time since the backup as served. The release
  * is suspended at the time of the backup, and `findClockChanges` resumes it from there. All nodes compute the same
  * record, and it yields to any later write by a person.
  */
@@ -25,10 +25,8 @@ export function suspendMissedRelease(
   // A single step may just as well come from `rollout --at +1h`.
   const hasSeveralSteps = rollout?.schedule && rollout.schedule.length > 1
   const release = findRelease(rollout) ?? (hasSeveralSteps ? matchReleaseCommand(rollout, wallMsOf(stamp)) : undefined)
-  if (!rollout || !release?.dates || isSuspended(release, backupMs)) return undefined
-  if (!rollout.schedule?.some(({ at }) => Date.parse(at) > backupMs && Date.parse(at) <= nowMs)) return undefined
+  if (!rollout || !release?.dates || !isDelayedByOutage(rollout, release, backupMs, nowMs)) return undefined
   const suspended = suspend(rollout, release, backupMs)
-  if (suspended === rollout) return undefined
 
   const { schema, birth, ended, written = stamp, follows = written, ...others } = envelope
   const data = packData({ ...targeting, fallthrough: { rollout: atTime(suspended, backupMs) } })
