@@ -127,7 +127,9 @@ test('a percentage ends a stored schedule', async () => {
 
 test('reading returns everything that a write sent', async () => {
   let accepted = 0
-  const property = fc.asyncProperty(documents, async ({ flags, segments }) => {
+  // A client sends JSON, in which -0 becomes 0.
+  const sentDocuments = documents.map((document): typeof document => JSON.parse(JSON.stringify(document)))
+  const property = fc.asyncProperty(sentDocuments, async ({ flags, segments }) => {
     const { catalog } = createMemoryCatalog()
     const create = async (kind: 'flags' | 'segments', sent: object) => {
       try {

@@ -54,7 +54,8 @@ test('a text that repeats a private character takes little time', () => {
 
 test('any value returns from its text', () => {
   const unit = fc.constantFrom('a', 'n', '"', '\\', '\n', ':', ' ', '{', '\ue000', '0')
-  const value = fc.jsonValue({ stringUnit: unit, maxDepth: 4 })
+  // `JSON.stringify` writes -0 as 0, so no parser could return it.
+  const value = fc.jsonValue({ stringUnit: unit, maxDepth: 4 }).map((one) => JSON.parse(JSON.stringify(one)))
   const property = fc.property(value, fc.constantFrom(undefined, 1), (inner, indent) => {
     expect(parseJson(JSON.stringify(inner, null, indent))).toEqual(inner)
   })
