@@ -13,7 +13,8 @@ mkdir "$work"/{changes,work,root}
 mount -t overlay overlay -o "lowerdir=/,upperdir=$work/changes,workdir=$work/work" "$work/root" 2>/dev/null || skip overlayfs
 
 scripts/deploy/build-deb.sh >/dev/null
-cp dist/flags-mesh_*_"$(dpkg --print-architecture)".deb "$work/root/root/flags-mesh.deb"
+version="$(node -p 'require("./package.json").version')"
+cp "dist/flags-mesh_${version}_$(dpkg --print-architecture).deb" "$work/root/root/flags-mesh.deb"
 cp test/e2e/deploy/inside-systemd.sh docs/guides/operations.md "$work/root/root/"
 # The container creates its own devices, and must not start the services of this machine.
 rm -rf "$work"/root/dev/* "$work"/root/etc/systemd/system/*.wants

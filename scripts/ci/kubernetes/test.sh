@@ -139,7 +139,8 @@ answer_app() {
 }
 app_key="$(flags-mesh keys create app --role evaluate)"
 from_manual backup
-helm --namespace shop uninstall flags --cascade foreground --wait >/dev/null
+# The default watcher in Helm 4 sometimes fails on objects that are still terminating.
+helm --namespace shop uninstall flags --cascade foreground --wait=legacy >/dev/null
 kubectl --namespace shop delete persistentvolumeclaims --all
 helm --namespace shop install flags "$chart" --set image.tag=current >/dev/null
 rolled_out shop
