@@ -4,19 +4,19 @@ import { type Config, readConfig } from '../../src/config/config.ts'
 import { UsageError } from '../../src/config/option-parser.ts'
 import { nodeMb } from './memory.ts'
 
-export const usage = `Usage: ./easy_cluster.sh N [--detach] [--fresh] [--import FILE] [options of a node]
+export const usage = `Usage: ./easy_cluster.sh N [--detach] [--fresh] [--import FILE] [node options]
        ./easy_cluster.sh status | stop | restart [i] | logs [i]
 
-Starts N nodes on this machine as one mesh and waits until each sees all N. Ctrl-C stops them.
+Starts a cluster of N nodes on this machine, and waits until they see each other. Ctrl-C stops them.
 Each node needs about ${nodeMb} MB of memory.
 Node i listens on FLAGS_BASE_PORT (8080) + i and keeps its data in .cluster/node-i/.
 
   --detach        leave them running in the background
   --fresh         empty .cluster/ first
-  --import FILE   load flags from FILE once the mesh stands
+  --import FILE   load flags from FILE once the cluster is ready
   status          list the nodes
   stop            stop all nodes
-  restart [i]     restart node i, or every node that has ended
+  restart [i]     restart node i, or every stopped node
   logs [i]        print the logs of all nodes, or of node i
 
 Any other option is passed on to every node: npm start -- --help lists them.
