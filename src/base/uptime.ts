@@ -62,6 +62,10 @@ export class Uptime {
   }
 }
 
+export function includesTime(periods: readonly Period[], atMs: number): boolean {
+  return periods.some(([fromMs, untilMs]) => fromMs <= atMs && atMs <= untilMs)
+}
+
 export function isPeriod(value: unknown): value is Period {
   return Array.isArray(value) && value.length === 2 && value.every(Number.isFinite) && value[0] <= value[1]
 }

@@ -49,6 +49,10 @@ export interface ClusterUptime {
 export interface OutageRepair {
   /** While true, it runs before the node serves, and before it syncs with each new peer. */
   isPending(): boolean
+  /** True if an outage that began at this time could have affected any data. */
+  isSensitiveTo(downMs: number): boolean
+  /** Discards what it has concluded from an incomplete audit log. */
+  rescan(): void
   /** Returns undefined for a question that it does not know. */
   answer(question: unknown): unknown
   /** Must not reject. */

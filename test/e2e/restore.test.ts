@@ -9,6 +9,7 @@ import { gzipSync } from 'node:zlib'
 import { expect, onTestFinished, test } from 'vitest'
 import { backupBytesMax } from '../../src/base/limits.ts'
 import type { Rollout } from '../../src/evaluation/model/model.ts'
+import { readLastBeat } from '../../src/node/recovery/heartbeat.ts'
 import { ask, convergence, flagKeysOf, meshOf } from '../support/cluster/api.ts'
 import { makeDirectory, type NodeProcess, runMain, startNode, uniqueCluster } from '../support/cluster/node-process.ts'
 import { shiftClock } from '../support/cluster/release-clock.ts'
@@ -137,7 +138,7 @@ test('--restore stays out of a cluster that once recovered from the same file', 
   )
 })
 
-test.each(['kept running', 'has restarted', 'was replaced'])(
+test.each(['kept running', 'has restarted', 'has crashed', 'was replaced'])(
   'a drill stays apart from a production node that %s, until --rejoin',
   async (history) => {
     const { cluster, original, file, ...stored } = await backUp(2)
@@ -147,8 +148,10 @@ test.each(['kept running', 'has restarted', 'was replaced'])(
     await ask(isolated, 'DELETE', '/flags/f0')
     await isolated.end('SIGTERM')
     let production = history === 'was replaced' ? await start(cluster, await seedOf(original)) : original
-    if (history !== 'kept running') await original.end('SIGTERM')
-    if (history === 'has restarted') production = await start(cluster, [], stored.dataDir)
+    const drilledMs = Date.now()
+    await expect.poll(() => readLastBeat(stored.dataDir)).toBeGreaterThan(drilledMs)
+    if (history !== 'kept running') await original.end(history === 'has crashed' ? 'SIGKILL' : 'SIGTERM')
+    if (history.startsWith('has')) production = await start(cluster, [], stored.dataDir)
     const seed = await seedOf(production)
 
     const drill = await start(cluster, seed, dataDir)

@@ -16,6 +16,7 @@ const empty = { ...returning, periods: [], isEmpty: true }
 const restored = { ...running, restoredWallMs: 100 }
 
 const stranded = { ...returning, lacksPeers: true }
+const crashed: History = { ...returning, crashes: [[90, 110]] }
 const member = (id: string) => ({ id, address: `${id}:1` }) as MemberView
 
 function createFence(answers: (History | undefined)[], { isClone = false, others = [] as string[] }) {
@@ -34,6 +35,12 @@ test.each([
   ['a clone admits no other data', true, [empty, restored, returning], ['admit', 'admit', 'refuse']],
   ['nobody new passes once the original is known', false, [running, returning, empty], ['refuse', 'refuse', 'refuse']],
   ['the fence opens once the original has merged', false, [running, restored, empty], ['refuse', 'admit', 'admit']],
+  [
+    'a crash must clearly precede the restore',
+    false,
+    [crashed, { ...crashed, crashes: [[90, 99] as const] }],
+    ['quarantine', 'admit'],
+  ],
   ['only a returning node needs its peers', false, [stranded, { ...empty, lacksPeers: true }], ['quarantine', 'admit']],
 ])('%s', async (_, isClone, peers, expected) => {
   const fence = createFence(peers, { isClone })
@@ -43,9 +50,15 @@ test.each([
 test.each([
   ['was down too', 'admit', ['b'], returning],
   ['was running', 'refuse', ['b'], running],
+  ['may have been running', 'quarantine', ['b'], crashed],
   ['does not answer', 'quarantine', ['b'], undefined],
   ['is unknown here', 'quarantine', [], returning],
 ])("if a returning node's peer %s: %s", async (_, kind, others, answer) => {
   const fence = createFence([{ ...returning, peers: 2 }, answer], { others })
   expect(await fence.judge(member('a'))).toMatchObject({ kind })
+})
+
+test('an older node does not become a bridge to a quarantined one', async () => {
+  const fence = createFence([{ ...returning, isOutdated: true }, stranded], { others: ['b'] })
+  expect(await fence.judge(member('a'))).toMatchObject({ kind: 'quarantine' })
 })

@@ -20,6 +20,7 @@ test('the status lists the node first, then its peers with their replication sta
   const settings = { 'log-days': '365' }
   const load = { cpuPercent: 3, memoryMb: 90, evaluationsPerSecond: 12 }
   const node = describeNode({
+    fencedPeers: () => [],
     id: self.options.nodeId,
     name: 'attic',
     mesh: self.mesh,

@@ -1,12 +1,23 @@
 import { cpSync } from 'node:fs'
+import os from 'node:os'
 import { join } from 'node:path'
-import { expect, test } from 'vitest'
+import fc from 'fast-check'
+import { expect, onTestFinished, test, vi } from 'vitest'
+import { includesTime } from '../../src/base/uptime.ts'
+import { readLastBeat } from '../../src/node/recovery/heartbeat.ts'
 import { openUptimeFile } from '../../src/node/recovery/uptime-file.ts'
 import { OriginalFile } from '../../src/storage/original-file.ts'
 import { makeDirectory } from '../support/cluster/node-process.ts'
 
 const dayMs = 86_400_000
 const at = (wallMs: number) => () => ({ wallMs, monotonicMs: 0 })
+
+const open = (
+  dataDir: string,
+  database: { storedWallMs: number; wasClosed: boolean },
+  now: ReturnType<typeof at>,
+  saveMs = 0,
+) => openUptimeFile({ dataDir, saveMs, usageInMemory: false }, { lastContactWallMs: 0, ...database }, now)
 
 test.each([
   { name: 'a restart', storedWallMs: dayMs, outages: [[dayMs, 3 * dayMs]] },
@@ -15,21 +26,29 @@ test.each([
   { name: 'a run of an earlier release', storedWallMs: 2.5 * dayMs, outages: [[2.5 * dayMs, 3 * dayMs]] },
 ])('the outages known after $name', async ({ storedWallMs, isCopy, outages }) => {
   const [original, copy] = [makeDirectory(), makeDirectory()]
-  const before = await openUptimeFile(original, { storedWallMs: 0, wasClosed: true }, at(dayMs))
+  const before = await open(original, { storedWallMs: 0, wasClosed: true }, at(dayMs))
   before.uptime.startServing(0)
   await before.close()
   cpSync(original, copy, { recursive: true })
-  const after = await openUptimeFile(isCopy ? copy : original, { storedWallMs, wasClosed: true }, at(3 * dayMs))
+  const after = await open(isCopy ? copy : original, { storedWallMs, wasClosed: true }, at(3 * dayMs))
   await after.close()
   expect(after.uptime.outages(3 * dayMs)).toEqual(outages)
 })
 
 test.each([
   { name: 'a graceful shutdown', wasClosed: true, nowMs: 1.5 * dayMs, outages: [[dayMs, 1.5 * dayMs]] },
-  { name: 'a crash, whose time is unknown', wasClosed: false, nowMs: 1.5 * dayMs, outages: [] },
+  { name: 'a crash', wasClosed: false, nowMs: 1.5 * dayMs, outages: [[dayMs, 1.5 * dayMs]] },
+  { name: 'a month without changes, and a crash', wasClosed: false, nowMs: 31 * dayMs, outages: [] },
+  {
+    name: "a member's crash a month ago",
+    wasClosed: false,
+    lastContactWallMs: dayMs,
+    nowMs: 31 * dayMs,
+    outages: [[dayMs, 31 * dayMs]],
+  },
   { name: 'a week on a shelf', wasClosed: true, nowMs: 8 * dayMs, outages: [[dayMs, 8 * dayMs]] },
-])('the outages of a copied 0.5.0 directory after $name', async ({ wasClosed, nowMs, outages }) => {
-  const file = await openUptimeFile(makeDirectory(), { storedWallMs: dayMs, wasClosed }, at(nowMs))
+])('the outages of a copied 0.5.0 directory after $name', async ({ name: _, nowMs, outages, ...database }) => {
+  const file = await open(makeDirectory(), { storedWallMs: dayMs, ...database }, at(nowMs))
   await file.close()
   expect(file.uptime.outages(nowMs)).toEqual(outages)
 })
@@ -37,7 +56,47 @@ test.each([
 test("reads a prerelease's file", async () => {
   const dataDir = makeDirectory()
   await new OriginalFile(join(dataDir, 'flags.uptime')).write(JSON.stringify([2 * dayMs, [0, 2 * dayMs]]))
-  const file = await openUptimeFile(dataDir, { storedWallMs: dayMs, wasClosed: false }, at(3 * dayMs))
+  const file = await open(dataDir, { storedWallMs: dayMs, wasClosed: false }, at(3 * dayMs))
   await file.close()
   expect(file.uptime.outages(3 * dayMs)).toEqual([[2 * dayMs, 3 * dayMs]])
+})
+
+test('however a node stops, downtime never counts as served, and served time is never ruled out', async () => {
+  vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] })
+  const machineUptime = vi.spyOn(os, 'uptime')
+  onTestFinished(() => void vi.useRealTimers().restoreAllMocks())
+  const run = fc.record({
+    upMs: fc.integer({ min: 1_000, max: 299_000 }),
+    downMs: fc.integer({ min: 5_000, max: dayMs }),
+    saveMs: fc.constantFrom(0, 180_000),
+    end: fc.constantFrom('shutdown', 'kill', 'power cut'),
+  })
+  const property = fc.asyncProperty(fc.array(run, { minLength: 1, maxLength: 3 }), async (runs) => {
+    const dataDir = makeDirectory()
+    let [wallMs, database] = [dayMs, { storedWallMs: 0, wasClosed: true }]
+    const now = () => ({ wallMs, monotonicMs: 0 })
+    const stops = []
+    for (const { upMs, downMs, saveMs, end } of runs) {
+      const file = await open(dataDir, database, now, saveMs)
+      file.uptime.startServing(wallMs)
+      await file.save()
+      database = { storedWallMs: wallMs, wasClosed: end === 'shutdown' }
+      wallMs += upMs
+      const hasBeat = end === 'kill' && saveMs === 0
+      if (hasBeat) vi.advanceTimersByTime(250)
+      while (hasBeat && (await readLastBeat(dataDir)) !== wallMs);
+      if (end === 'shutdown') await file.close()
+      vi.clearAllTimers()
+      machineUptime.mockReturnValue(end === 'power cut' ? 1 : 1e9)
+      stops.push({ atMs: wallMs, isExact: hasBeat || end === 'shutdown' })
+      wallMs += downMs
+    }
+    const { uptime, crashes, close } = await open(dataDir, database, now)
+    await close()
+    for (const { atMs, isExact } of stops) {
+      expect(includesTime(isExact ? uptime.list(wallMs) : crashes, atMs)).toBe(true)
+      expect(includesTime([...uptime.list(wallMs), ...(isExact ? crashes : [])], atMs + 1)).toBe(false)
+    }
+  })
+  await fc.assert(property, { numRuns: 40 })
 })

@@ -6,7 +6,13 @@ import { registerKeyOf, resourceKey } from '../../base/register-keys.ts'
 import type { Period } from '../../base/uptime.ts'
 import type { ClusterUptime, OutageRepair, ServingPeer } from '../../node/feature.ts'
 import { listAutomatedRollouts } from './model/automated-rollouts.ts'
-import { type ClockRelease, listClockReleases, type ReleaseSource } from './model/clock-releases.ts'
+import {
+  type ClockRelease,
+  forgetClockReleases,
+  hasClock,
+  listClockReleases,
+  type ReleaseSource,
+} from './model/clock-releases.ts'
 import type { FlagChange } from './model/guard-stop.ts'
 import { catchUp, holdForOutage, resumeAfterOutage } from './model/outage-changes.ts'
 
@@ -33,6 +39,17 @@ export class ReleaseRepair implements OutageRepair {
 
   isPending(): boolean {
     return this.#listPending().length > 0
+  }
+
+  isSensitiveTo(downMs: number): boolean {
+    const { ruleset } = this.#deps.source
+    return ruleset
+      .namespaces()
+      .some((namespace) => ruleset.flags(namespace).some((flag) => hasClock(flag) && wallMsOf(flag.version) < downMs))
+  }
+
+  rescan(): void {
+    forgetClockReleases()
   }
 
   async run(): Promise<void> {

@@ -38,13 +38,14 @@ export function hasMissedPeers(request: FastifyRequest): boolean {
  * Warns after a write that known nodes may not have, because their programs still receive the former state. Covers all
  * routes that are registered later.
  */
-export function warnOfReplication(app: App, node: Pick<NodeView, 'id' | 'isolated' | 'members'>): void {
+export function warnOfReplication(app: App, node: Pick<NodeView, 'fencedPeers' | 'id' | 'isolated' | 'members'>): void {
   const warn: onSendHookHandler = (request, reply, payload, done) => {
     const isWritten = writes.has(request) && reply.statusCode < 300
     if (isWritten && (request.query as { readonly dryRun?: boolean }).dryRun !== true) {
       const unreachable = countUnreachable(node)
       if (unreachable > 0) reply.header('flags-unreachable', String(unreachable))
       addWarning(reply, node.isolated() ? isolatedWarning : unreachableWarning(unreachable))
+      addWarning(reply, fencedWarning(node.fencedPeers()))
       const { replicated, lacking, ranInOrder } = writes.get(request) ?? {}
       addWarning(reply, timeoutWarning(replicated), lacking && lackingWarning(lacking, node.members()))
       // Lost peers keep writing, and so does a majority that cannot get this write.
@@ -63,6 +64,11 @@ const isolatedWarning = 'this node has lost its peers, which will receive its ch
 function unreachableWarning(count: number): string | undefined {
   if (count === 0) return undefined
   return `this node has lost ${count} of its peers, which will receive its changes once they reconnect: see flags-mesh members`
+}
+
+function fencedWarning(addresses: readonly string[]): string | undefined {
+  if (addresses.length === 0) return undefined
+  return `the change was not sent to ${firstNames(addresses, namedMax)}, because this node's data comes from a backup: see flags-mesh members`
 }
 
 function timeoutWarning(replicated: Replication['replicated'] | undefined): string | undefined {

@@ -141,7 +141,7 @@ export class Startup {
     if (event.type === 'changed' && this.#deps.knowsNothing && !this.#hasChanged) {
       this.#hasChanged = true
       if (!event.local)
-        this.#firstActivation = this.#deps.activation()?.then(() => {
+        this.#firstActivation = this.#prepare()?.then(() => {
           this.#firstActivation = undefined
         })
     }
@@ -218,8 +218,15 @@ export class Startup {
   #becomeWhenActive(): void {
     if (this.#ready || this.#isActivating) return
     this.#isActivating = true
-    const after = (work: Promise<unknown> | undefined, next: () => void) => (work ? void work.then(next) : next())
-    after(this.#deps.activation(), () => after(this.#deps.repair?.(), () => this.#become()))
+    const preparing = this.#prepare()
+    if (preparing) void preparing.then(() => this.#become())
+    else this.#become()
+  }
+
+  /** Returns undefined if the node can serve its data right away. */
+  #prepare(): Promise<unknown> | undefined {
+    const { activation, repair } = this.#deps
+    return activation()?.then(() => repair?.()) ?? repair?.()
   }
 
   #become(): void {

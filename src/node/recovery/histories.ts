@@ -13,6 +13,7 @@ import type { Collection, MemberView, NodeId } from '../../replica/ports.ts'
 import { readRestoreMarker } from '../../replica/restore-marker.ts'
 import { OlderPeers } from './older-peers.ts'
 import type { PeerReader } from './peer-reader.ts'
+import type { UptimeFile } from './uptime-file.ts'
 
 /** A healthy peer that ignores this many questions runs 0.5.0 or earlier. */
 const questionsMax = 2
@@ -36,8 +37,10 @@ export interface History {
   /** The ID of the backup, if the node runs with `--restore`. */
   readonly restoreOption: string | null
   /** True for 0.5.0 and earlier, whose history is a guess. */
-  readonly isOutdated?: boolean
-  readonly root?: string
+  readonly isOutdated?: boolean | undefined
+  readonly root?: string | undefined
+  /** It crashed at some point in each of these periods, so it may have been serving during them. */
+  readonly crashes?: readonly Period[]
   /** How many live peers the node has. */
   readonly peers?: number
   /** True if a member or a seed is unreachable. It may have been serving outside of `periods`. */
@@ -48,6 +51,7 @@ export interface HistoriesDeps {
   readonly config: Pick<Config, 'rejoin' | 'restore'>
   readonly mesh: Pick<Mesh, 'hasSilentSeed' | 'membership' | 'questions'>
   readonly rules: Pick<Collection, 'get' | 'root'>
+  readonly file: Pick<UptimeFile, 'crashes' | 'uptime'>
   readonly now: () => Now
 }
 
@@ -55,20 +59,22 @@ export interface HistoriesDeps {
 export class Histories {
   readonly #deps: HistoriesDeps
   readonly #uptime: Uptime
+  readonly #reader: PeerReader
   readonly #olderPeers: OlderPeers
   /** Peers that know the question, so their silence does not mean an earlier release. */
   readonly #current = new BoundedCache<NodeId, true>(membersMax)
   /** When each peer last turned out to run an earlier release, by the monotonic clock. */
   readonly #older = new BoundedCache<NodeId, number>(membersMax)
 
-  constructor(deps: HistoriesDeps, uptime: Uptime, reader: PeerReader) {
+  constructor(deps: HistoriesDeps, reader: PeerReader) {
     this.#deps = deps
-    this.#uptime = uptime
+    this.#uptime = deps.file.uptime
+    this.#reader = reader
     this.#olderPeers = new OlderPeers(reader, () => this.livePeers())
   }
 
   own(): History {
-    const { rules, config, mesh, now } = this.#deps
+    const { rules, config, mesh, file, now } = this.#deps
     const hasDeadMember = mesh.membership.members().some(({ state }) => state === 'dead')
     return {
       periods: this.#uptime.list(now().wallMs),
@@ -78,6 +84,7 @@ export class Histories {
       restoredWallMs: readRestoreMarker(rules)?.restoredWallMs ?? 0,
       restoreOption: config.restore && (rules.get(restoreMarkerKey)?.stamp.slice(-16) ?? null),
       root: rules.root(),
+      crashes: config.rejoin ? [] : file.crashes,
       peers: this.livePeers().length,
       lacksPeers: !config.rejoin && (hasDeadMember || mesh.hasSilentSeed()),
     }
@@ -100,14 +107,23 @@ export class Histories {
     this.#older.delete(id)
   }
 
-  /** Returns undefined if the peer is unresponsive. */
-  async ask(member: MemberView): Promise<History | undefined> {
+  /** If all live peers have just started, returns the latest time at which an outage before that could have begun. */
+  suspectOutage(): number | undefined {
+    const startedMs = Math.min(...this.livePeers().map(estimateStart))
+    return Number.isFinite(startedMs) && startedMs > this.#deps.now().wallMs - bootMsMax
+      ? startedMs - counterGapMsMax
+      : undefined
+  }
+
+  /** Returns undefined if the peer is unresponsive. `stoppedMs` is since when this node cannot vouch for the cluster. */
+  async ask(member: MemberView, stoppedMs?: number): Promise<History | undefined> {
     const history = await this.#askOrGuess(member)
-    const [startedMs, { stoppedMs }] = [estimateStart(member), this.#uptime]
-    const hasJustStarted = stoppedMs && startedMs > Math.max(stoppedMs, this.#deps.now().wallMs - bootMsMax)
-    if (!history?.isOutdated || !hasJustStarted) return history
+    const startedMs = estimateStart(member)
+    stoppedMs ??= this.#uptime.stoppedMs
+    if (!history?.isOutdated || stoppedMs === undefined) return history
+    if (startedMs <= Math.max(stoppedMs, this.#deps.now().wallMs - bootMsMax)) return history
     // An older peer does not notice an outage, so it must not hide one by coming back a little earlier.
-    const lastSignMs = await this.#olderPeers.findLastSignOfLife(member)
+    const { lastSignMs } = (await this.#olderPeers.readPast(member)) ?? {}
     const wasDown = lastSignMs !== undefined && startedMs - Math.max(lastSignMs, stoppedMs) > counterGapMsMax
     return wasDown ? { ...history, periods: [[0, lastSignMs]], isServing: false, stoppedMs: lastSignMs } : history
   }
@@ -117,10 +133,12 @@ export class Histories {
     const history = await this.#askOrGuess(member)
     if (!history?.isOutdated) return history
     const reading = this.#olderPeers.readRestoredWallMs(member)
-    const lastSignMs = await this.#olderPeers.findLastSignOfLife(member)
-    if (lastSignMs === undefined) return undefined
+    const past = await this.#olderPeers.readPast(member)
+    if (!past) return undefined
+    const { lastSignMs, ...doubts } = past
     const restoredWallMs = await Promise.race([reading, delay(markerLagMs, 0)])
-    return { ...history, restoredWallMs, periods: [[0, lastSignMs], ...history.periods] }
+    const root = this.#reader.lastRoot(member.address)
+    return { ...history, ...doubts, root, restoredWallMs, periods: [[0, lastSignMs], ...history.periods] }
   }
 
   async #askOrGuess(member: MemberView): Promise<History | undefined> {

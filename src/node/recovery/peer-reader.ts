@@ -9,7 +9,7 @@ import { keysServedMax } from '../../replica/exchange/record-fetcher.ts'
 import { SyncSession } from '../../replica/exchange/sync-session.ts'
 import { wireWallMs } from '../../replica/gossip/outbox.ts'
 import type { Address } from '../../replica/ports.ts'
-import { decodeFrame, encodeFrame, readCollectionIndex } from '../../replica/wire/wire.ts'
+import { decodeFrame, decodePacket, encodeFrame, readCollectionIndex } from '../../replica/wire/wire.ts'
 import type { Frame } from '../../replica/wire/wire-fields.ts'
 
 /** The indexes of the collections on the wire. */
@@ -18,16 +18,35 @@ const [rules, usage] = [0, 1]
 const silenceMs = 5_000
 
 export interface PeerReaderDeps {
-  readonly mesh: Pick<Mesh, 'onBulk' | 'sendBulk'>
+  readonly mesh: Pick<Mesh, 'onBulk' | 'onPacket' | 'sendBulk'>
   readonly now: () => Now
 }
 
 /** Looks at a peer's data before the `PeerGate` admits it. The peer may run any release. */
 export class PeerReader {
   readonly #deps: PeerReaderDeps
+  readonly #roots = new Map<Address, string>()
 
   constructor(deps: PeerReaderDeps) {
     this.#deps = deps
+  }
+
+  /** Keeps `lastRoot` up to date from the peer's gossip. */
+  watchRoot(address: Address): Disposable {
+    const stopListening = this.#deps.mesh.onPacket((from, bytes) => {
+      const packet = from === address && readCollectionIndex(bytes) === rules && decodePacket(bytes)
+      if (typeof packet === 'object') this.#roots.set(address, packet.root)
+    })
+    return {
+      [Symbol.dispose]: () => {
+        stopListening()
+        this.#roots.delete(address)
+      },
+    }
+  }
+
+  lastRoot(address: Address): string | undefined {
+    return this.#roots.get(address)
   }
 
   readRegister(address: Address, key: string): Promise<RegisterRecord | undefined> {

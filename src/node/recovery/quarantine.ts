@@ -1,28 +1,34 @@
+import type { Logger } from 'pino'
 import type { Now } from '../../base/clock.ts'
 import { isObject } from '../../base/is-object.ts'
 import type { Mesh } from '../../mesh/mesh.ts'
 import type { Address, Collection } from '../../replica/ports.ts'
 import { readRestoreMarker } from '../../replica/restore-marker.ts'
+import type { History } from './histories.ts'
 
 /** Restored nodes repeat their notice every few seconds. Once they stop, the returning node serves again. */
 const noticeMs = 10_000
-const advice =
-  'If they are lost for good, restart it with --rejoin. If the restore was a drill, stop the restored nodes.'
+const doubt =
+  'cannot rule out that its cluster was still running, because a member or seed is unreachable, or crashed around that time'
+const drillAdvice = 'If the restore was a drill, stop the restored nodes.'
+const advice = `If the cluster was lost, restart the returning node with --rejoin. ${drillAdvice}`
 
 export interface QuarantineDeps {
   readonly mesh: Pick<Mesh, 'questions'>
   readonly rules: Pick<Collection, 'copyFrom' | 'get'>
   readonly now: () => Now
+  readonly logger: Pick<Logger, 'error'>
 }
 
 /**
- * A node that returns after a restore, but without its former peers, cannot tell a disaster from a drill. Quarantine
- * is safe in both cases: the restored nodes copy its changes and send it none of theirs, and it serves nothing.
+ * A node that returns after a restore cannot always tell a disaster from a drill. Quarantine is safe in both cases: the
+ * restored nodes copy its changes and send it none of theirs, and it serves nothing. Versions up to 0.5.0 cannot be told
+ * to stop, so they keep serving their own data, as in a partition.
  */
 export class Quarantine {
   readonly #deps: QuarantineDeps
   /** On a restored node: each returning node's latest root, and the last one that was copied. */
-  readonly #nodes = new Map<Address, { root: string; copiedRoot?: string }>()
+  readonly #nodes = new Map<Address, { root: string; copiedRoot?: string; readonly hint: string }>()
   /** On a returning node: the last notice that it has received. */
   #notice: { readonly restoredWallMs: number; readonly untilMs: number } | undefined
 
@@ -31,12 +37,18 @@ export class Quarantine {
   }
 
   /** Starts or extends a returning node's quarantine. */
-  async impose(address: Address, root: string): Promise<void> {
-    const { mesh, rules, now } = this.#deps
-    const node = this.#nodes.getOrInsert(address, { root })
+  async impose(address: Address, { root = '', isOutdated }: Pick<History, 'isOutdated' | 'root'>): Promise<void> {
+    const { mesh, rules, now, logger } = this.#deps
+    const hint = isOutdated
+      ? explainOlder(address)
+      : `The node at ${address} has returned after the restore. It ${doubt}. ${advice}`
+    if (isOutdated && !this.includes(address))
+      logger.error({ member: address, reason: hint }, 'cannot merge with a peer')
+    const node = this.#nodes.getOrInsert(address, { root, hint })
     // The notice comes first, because a starting node would become ready at the end of the sync.
-    const hasNotice = (await mesh.questions.ask(address, { quarantinedBy: this.#restoredWallMs() })) === true
-    if (hasNotice && node.copiedRoot !== root && rules.copyFrom(now(), address)) node.root = root
+    const mayCopy =
+      isOutdated || (await mesh.questions.ask(address, { quarantinedBy: this.#restoredWallMs() })) === true
+    if (mayCopy && node.copiedRoot !== root && rules.copyFrom(now(), address)) node.root = root
   }
 
   lift(address: Address): void {
@@ -64,18 +76,23 @@ export class Quarantine {
     if (!this.#notice) return undefined
     const { restoredWallMs, untilMs } = this.#notice
     if (this.#deps.now().monotonicMs < untilMs && this.#restoredWallMs() < restoredWallMs)
-      return `A backup was restored while this node was down, so it is waiting for its unreachable members and seeds. ${advice}`
+      return `A backup was restored while this node was away. It ${doubt}. ${advice}`
     this.#notice = undefined
     return undefined
   }
 
   hints(): readonly string[] {
-    const explain = (address: Address) =>
-      `The node at ${address} has returned after the restore, and is waiting for its unreachable members and seeds. ${advice}`
-    return [this.reason() ?? [], ...this.#nodes.keys().map(explain)].flat()
+    return [this.reason() ?? [], ...this.#nodes.values().map(({ hint }) => hint)].flat()
   }
 
   #restoredWallMs(): number {
     return readRestoreMarker(this.#deps.rules)?.restoredWallMs ?? 0
   }
+}
+
+function explainOlder(address: Address): string {
+  return (
+    `The node at ${address} runs 0.5.0 or earlier, and its cluster may have been running during the restore. This node copies its changes, but sends it none, so it serves its own flags. ` +
+    `If that cluster was lost, restart this node with --rejoin. ${drillAdvice}`
+  )
 }

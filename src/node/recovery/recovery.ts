@@ -1,11 +1,12 @@
 import { setTimeout as delay } from 'node:timers/promises'
+import type { Logger } from 'pino'
 import type { Now } from '../../base/clock.ts'
 import { wallMsOf } from '../../base/register.ts'
 import { restoreMarkerKey } from '../../base/register-keys.ts'
 import type { Uptime } from '../../base/uptime.ts'
 import { emptyRoot } from '../../crdt/digest.ts'
 import type { RegisterRecord } from '../../crdt/register.ts'
-import type { Address, MemberView } from '../../replica/ports.ts'
+import type { Address, Collection, MemberView } from '../../replica/ports.ts'
 import { readRestoreMarker } from '../../replica/restore-marker.ts'
 import type { ClusterUptime, OutageRepair } from '../feature.ts'
 import { suspendMissedRelease } from '../restore/suspend-missed-release.ts'
@@ -19,11 +20,19 @@ import type { UptimeFile } from './uptime-file.ts'
 const recheckMs = 2_000
 /** A process that has not run for this long was suspended, not just busy. */
 const suspendedMs = 15_000
+const logWaitMs = 10_000
+const logCheckMs = 100
+const unknownCrash =
+  'an earlier version crashed without recording when, so check the progress of your releases with flags-mesh rollouts'
 
 export type RecoveryDeps = HistoriesDeps &
   PeerReaderDeps &
   QuarantineDeps &
-  RestoreFenceDeps & { readonly file: UptimeFile }
+  RestoreFenceDeps & {
+    readonly file: UptimeFile
+    readonly rules: Pick<Collection, 'peers'>
+    readonly logger: Pick<Logger, 'warn'>
+  }
 
 /**
  * Works out with the peers when the whole cluster was down (docs/decisions/080). Invariants:
@@ -39,18 +48,22 @@ export class Recovery implements ClusterUptime {
   readonly #repairs: OutageRepair[] = []
   /** The 0.5.0 nodes that have joined after a restore, and have not synced with this node yet. */
   readonly #unrepaired = new Set<Address>()
+  /** The live members that have failed a check. */
+  readonly #fenced = new Set<Address>()
   #lastTick: Now | undefined
   #isWaking = false
+  #inheriting: Promise<void> | undefined
 
   constructor(deps: RecoveryDeps) {
     this.#deps = deps
     this.#reader = new PeerReader(deps)
-    this.#histories = new Histories(deps, this.known, this.#reader)
+    this.#histories = new Histories(deps, this.#reader)
     this.#fence = new RestoreFence(deps, this.#histories)
     this.quarantine = new Quarantine(deps)
     deps.mesh.membership.onMember(({ type, id, address }) => {
       this.quarantine.lift(address)
       this.#unrepaired.delete(address)
+      this.#fenced.delete(address)
       if (type !== 'up') this.#histories.onGone(id)
       else
         this.#reader.prefetch(
@@ -75,6 +88,9 @@ export class Recovery implements ClusterUptime {
 
   addRepair(repair: OutageRepair): void {
     this.#repairs.push(repair)
+    const { file, logger, now } = this.#deps
+    if (file.isGuess && repair.isSensitiveTo(now().wallMs))
+      logger.warn({ reason: unknownCrash }, 'outage length unknown')
   }
 
   async askPeers(): Promise<boolean> {
@@ -94,6 +110,28 @@ export class Recovery implements ClusterUptime {
 
   /** Returns undefined if there is nothing to repair. */
   repair(): Promise<unknown> | undefined {
+    const isNew = !this.known.isServing && this.known.stoppedMs === undefined
+    const downMs = isNew ? this.#histories.suspectOutage() : undefined
+    if (downMs && this.#repairs.some((repair) => repair.isSensitiveTo(downMs)))
+      this.#inheriting ??= this.#inheritOutage()
+    return this.#inheriting?.then(() => this.#runPending()) ?? this.#runPending()
+  }
+
+  /** A node with a new disk knows of no outage, and 0.5.0 peers hand it their data without repairing it first. */
+  async #inheritOutage(): Promise<void> {
+    const { rules } = this.#deps
+    const answers = await Promise.all(this.#peers().map((peer) => this.#histories.ask(peer, 0)))
+    const stoppedMs = Math.max(0, ...answers.map((answer) => (answer?.isOutdated && answer.stoppedMs) || 0))
+    if (stoppedMs === 0 || answers.some((answer) => answer?.isServing)) return
+    // Repairs may need the audit log, which arrives last.
+    const hasLog = () => rules.peers().some(({ root }) => root === rules.root())
+    for (let waitedMs = 0; !hasLog() && waitedMs < logWaitMs; waitedMs += logCheckMs) await delay(logCheckMs)
+    for (const repair of this.#repairs) repair.rescan()
+    this.known.add([[0, stoppedMs]])
+    this.known.stopServing(stoppedMs)
+  }
+
+  #runPending(): Promise<unknown> | undefined {
     const pending = this.#repairs.filter((repair) => repair.isPending())
     return pending.length > 0 ? Promise.all(pending.map((repair) => repair.run())) : undefined
   }
@@ -133,11 +171,15 @@ export class Recovery implements ClusterUptime {
 
   /** See `PeerGate`. */
   async checkPeer(address: Address, gone: AbortSignal): Promise<void> {
+    using _root = this.#reader.watchRoot(address)
     while (!gone.aborted) {
       const member = this.#histories.livePeers().find((peer) => peer.address === address)
       const verdict = member && (await this.#fence.judge(member))
       if (gone.aborted) return
-      if (verdict?.kind === 'quarantine') await this.quarantine.impose(address, verdict.root)
+      if (verdict && verdict.kind !== 'admit') this.#fenced.add(address)
+      else this.#fenced.delete(address)
+      if (verdict?.kind === 'quarantine' && verdict.isOutdated) this.#unrepaired.add(address)
+      if (verdict?.kind === 'quarantine') await this.quarantine.impose(address, verdict)
       else this.quarantine.lift(address)
       if (member && verdict?.kind === 'admit' && (!this.#isReversible() || (await this.#askAndReverse(member)))) {
         if (verdict.isOutdated) this.#unrepaired.add(address)
@@ -185,6 +227,10 @@ export class Recovery implements ClusterUptime {
     return [this.#histories, this.quarantine, ...this.#repairs]
       .map((one) => one.answer(question))
       .find((one) => one !== undefined)
+  }
+
+  fencedPeers(): readonly Address[] {
+    return [...this.#fenced]
   }
 
   hints(): readonly string[] {

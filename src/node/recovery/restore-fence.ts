@@ -1,4 +1,5 @@
 import type { Logger } from 'pino'
+import { includesTime } from '../../base/uptime.ts'
 import type { Config } from '../../config/config.ts'
 import type { Address, Collection, MemberView, NodeId } from '../../replica/ports.ts'
 import { type RestoreMarker, readRestoreMarker } from '../../replica/restore-marker.ts'
@@ -13,7 +14,7 @@ export interface RestoreFenceDeps {
 export type Verdict =
   | { readonly kind: 'admit'; readonly isOutdated?: boolean | undefined }
   | { readonly kind: 'refuse' } // It belongs to the original cluster or another restore, or has not answered.
-  | { readonly kind: 'quarantine'; readonly root: string } // It was down, but its missing peers may have been running.
+  | ({ readonly kind: 'quarantine' } & Pick<History, 'isOutdated' | 'root'>) // Its cluster may have been running.
 
 /**
  * Keeps restored data out of a cluster that was never lost. Once it has met that cluster, it admits only nodes from the
@@ -41,15 +42,22 @@ export class RestoreFence {
     const isReturning =
       !peer.isEmpty &&
       peer.restoredWallMs < marker.restoredWallMs &&
-      peer.periods.some(([fromMs]) => fromMs <= marker.restoredWallMs)
+      [...peer.periods, ...(peer.crashes ?? [])].some(([fromMs]) => fromMs <= marker.restoredWallMs)
     if (!isReturning) return { kind: 'admit', isOutdated: peer.isOutdated }
 
     // One node's downtime does not prove a disaster. Every node that it knows has to confirm it.
     const others = this.#histories.livePeers().filter(({ id }) => id !== member.id)
     const answers = await Promise.all(others.map((other) => this.#question(other, marker)))
     if (this.#originals.size > 0) return { kind: 'refuse' }
-    const isConfirmed = !peer.lacksPeers && (peer.peers ?? 0) <= others.length + 1 && !answers.includes(undefined)
-    return isConfirmed ? { kind: 'admit', isOutdated: peer.isOutdated } : { kind: 'quarantine', root: peer.root ?? '' }
+    const wasDown = (node: History | undefined) =>
+      node !== undefined && (this.#isSameRestore(node) || !includesTime(node.crashes ?? [], marker.restoredWallMs))
+    // An older node has no fence, so it would pass the data on to a quarantined one.
+    const wouldLeak = (node: History | undefined) => peer.isOutdated && node?.lacksPeers && !this.#isSameRestore(node)
+    const hasAllPeers = !peer.lacksPeers && (peer.peers ?? 0) <= others.length + 1 && !answers.some(wouldLeak)
+    const { isOutdated, root } = peer
+    return hasAllPeers && [peer, ...answers].every(wasDown)
+      ? { kind: 'admit', isOutdated }
+      : { kind: 'quarantine', isOutdated, root }
   }
 
   /** Returns a member's history, and notes whether it belongs to the original cluster. */
@@ -65,7 +73,7 @@ export class RestoreFence {
       if (this.#originals.has(member.id)) this.#originals.clear()
       return peer
     }
-    const wasServing = peer.periods.some(([fromMs, untilMs]) => fromMs <= restoredWallMs && restoredWallMs <= untilMs)
+    const wasServing = includesTime(peer.periods, restoredWallMs)
     // Of two restored clusters, the later one decides.
     if (isClone ? !peer.isEmpty : wasServing && peer.restoredWallMs < restoredWallMs) this.#refuse(member)
     const isUnrelated = previousWallMs !== undefined && ![0, previousWallMs].includes(peer.restoredWallMs)

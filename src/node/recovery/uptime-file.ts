@@ -1,42 +1,48 @@
-import { existsSync } from 'node:fs'
 import { readFile, rename, writeFile } from 'node:fs/promises'
+import os from 'node:os'
 import { join } from 'node:path'
 import type { Now } from '../../base/clock.ts'
-import { wallMsOf } from '../../base/register.ts'
+import { isObject } from '../../base/is-object.ts'
 import { isPeriod, type Period, Uptime } from '../../base/uptime.ts'
-import { memoryOnly } from '../../config/config.ts'
+import { type Config, memoryOnly } from '../../config/config.ts'
 import { parseFields } from '../../mesh/transport/fields.ts'
-import { DataDirectory, privateMode } from '../../storage/data-directory.ts'
+import { privateMode } from '../../storage/data-directory.ts'
 import { OriginalFile } from '../../storage/original-file.ts'
+import { type Database, estimateUptime, type StoredUptime, unrecordedMsMax } from './estimate-uptime.ts'
+import { readLastBeat, startHeartbeat } from './heartbeat.ts'
 
-/** After a crash, an outage appears to have begun up to this much earlier. Saving more often would wear SD cards. */
+/** Without a heartbeat, a crash appears to be up to this much earlier. Saving more often would wear SD cards. */
 const saveEveryMs = 300_000
+/** They share a datagram with the uptime. */
+const crashesMax = 3
 
-export interface UptimeFile {
+export interface UptimeFile extends Omit<StoredUptime, 'periods'> {
   readonly uptime: Uptime
   save(): Promise<void>
   close(): Promise<void>
 }
 
-interface Database {
-  /** The time of its last change, or 0 if it is empty. */
-  readonly storedWallMs: number
-  readonly wasClosed: boolean
-}
-
 /** Keeps the cluster's uptime across restarts, and when the data directory moves to another machine. */
-export async function openUptimeFile(dataDir: string, database: Database, now: () => Now): Promise<UptimeFile> {
-  const path = join(dataDir, 'flags.uptime')
-  const { storedWallMs } = database
-  const uptime = new Uptime(
-    storedWallMs > 0 ? ((await readPeriods(path, storedWallMs)) ?? estimateUptime(dataDir, database)) : [],
-  )
+export async function openUptimeFile(
+  { dataDir, saveMs, usageInMemory }: Pick<Config, 'dataDir' | 'saveMs' | 'usageInMemory'>,
+  database: Database,
+  now: () => Now,
+): Promise<UptimeFile> {
+  const path = uptimePath(dataDir)
+  const stored = await readUptime(dataDir, database, Math.floor(now().wallMs))
+  const uptime = new Uptime(stored.periods)
+  const crashes = stored.crashes.filter(isPeriod).slice(-crashesMax)
+  // Both settings ask the node to spare an SD card.
+  const hasHeartbeat = dataDir !== memoryOnly && saveMs === 0 && !usageInMemory
+  let wasServing = false
 
   async function write(): Promise<void> {
     if (dataDir === memoryOnly) return
-    const { wallMs } = now()
-    await writeFile(`${path}.new`, JSON.stringify([wallMs, ...uptime.list(wallMs)]), { mode: privateMode, flush: true })
+    const [{ wallMs }, { isServing }] = [now(), uptime]
+    const fields = [wallMs, ...uptime.list(wallMs), { crashes, hasHeartbeat, isServing }]
+    await writeFile(`${path}.new`, JSON.stringify(fields), { mode: privateMode, flush: true })
     await rename(`${path}.new`, path)
+    wasServing = isServing
   }
   let saving = Promise.resolve()
   function save(): Promise<void> {
@@ -46,40 +52,44 @@ export async function openUptimeFile(dataDir: string, database: Database, now: (
   }
   if (uptime.stoppedMs) void save()
   const timer = setInterval(save, saveEveryMs).unref()
+  // A beat extends the file's last period, so that has to be the current one.
+  const readTime = () => (wasServing && uptime.isServing ? now().wallMs : undefined)
+  const stopHeartbeat = hasHeartbeat ? startHeartbeat(dataDir, readTime) : undefined
   return {
     uptime,
+    crashes,
+    isGuess: stored.isGuess === true,
     save,
     close() {
       clearInterval(timer)
+      stopHeartbeat?.()
       return save()
     },
   }
 }
 
-async function readPeriods(path: string, storedWallMs: number): Promise<readonly Period[] | undefined> {
+async function readUptime(dataDir: string, database: Database, nowMs: number): Promise<StoredUptime> {
+  if (database.storedWallMs === 0) return { periods: [], crashes: [] }
+  const path = uptimePath(dataDir)
   // Prereleases of 0.6.0 wrote an `OriginalFile`.
   const text = (await new OriginalFile(path).read()) ?? (await readFile(path, 'utf8').catch(() => ''))
-  const [savedWallMs, ...periods] = parseFields(Buffer.from(text)) ?? []
+  const [savedWallMs, ...fields] = parseFields(Buffer.from(text)) ?? []
+  const savedMs = Math.floor(Number(savedWallMs))
   // An earlier release may have run on this directory since, without updating the file.
-  return storedWallMs < Number(savedWallMs) + 2 * saveEveryMs ? periods.filter(isPeriod) : undefined
+  const isCurrent = database.storedWallMs < savedMs + 2 * saveEveryMs
+  if (!isCurrent) return estimateUptime(dataDir, database, nowMs)
+
+  const run = fields.find(isObject) ?? {}
+  const [periods, crashes] = [fields.filter(isPeriod), Array.isArray(run.crashes) ? (run.crashes as Period[]) : []]
+  if (database.wasClosed || !run.isServing) return { periods, crashes }
+  const beatMs = run.hasHeartbeat ? await readLastBeat(dataDir) : 0
+  const lastMs = beatMs < savedMs + unrecordedMsMax ? Math.max(savedMs, beatMs) : savedMs
+  // A power cut loses the beats that the kernel had not written yet.
+  const hasRebooted = lastMs < nowMs - 1_000 * os.uptime()
+  if (!run.hasHeartbeat || hasRebooted) crashes.push([lastMs, Math.min(nowMs, savedMs + saveEveryMs)])
+  return { periods: [...periods, [savedMs, lastMs]], crashes }
 }
 
-/** Versions up to 0.5.0 record no uptime, so they count as serving until their last sign of life. */
-function estimateUptime(dataDir: string, { storedWallMs, wasClosed }: Database): readonly Period[] {
-  if (wasClosed) return [[0, storedWallMs]]
-  // The flags may not have changed for weeks before a crash, but a node that serves anyone keeps saving its counters.
-  const countedMs = readLastCountedMs(join(dataDir, 'usage'))
-  return countedMs === undefined ? [] : [[0, Math.max(storedWallMs, countedMs)]]
-}
-
-function readLastCountedMs(usageDir: string): number | undefined {
-  // Without a write-ahead log, the database was not in use at the time of the crash.
-  if (!existsSync(join(usageDir, 'flags.db-wal'))) return undefined
-  try {
-    const { records } = new DataDirectory(usageDir, null).read()
-    return records.reduce((lastMs, { stamp }) => Math.max(lastMs, wallMsOf(stamp)), 0)
-  } catch {
-    // Unreadable counters must not keep the node from starting.
-    return undefined
-  }
+function uptimePath(dataDir: string): string {
+  return join(dataDir, 'flags.uptime')
 }

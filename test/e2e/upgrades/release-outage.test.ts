@@ -1,4 +1,5 @@
 import { execFile } from 'node:child_process'
+import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { expect, test } from 'vitest'
@@ -7,9 +8,13 @@ import { makeDirectory, type NodeProcess, startNode, uniqueCluster } from '../..
 import { copyDirectory, readPercentages, releaseIn, shiftClock } from '../../support/cluster/release-clock.ts'
 import { buildRelease } from './earlier-programs.ts'
 
-test.each(['SIGTERM', 'SIGKILL'] as const)('0.5.0 releases stand still for two days after %s', async (signal) => {
+test.each([
+  ['a shutdown', 'SIGTERM', []],
+  ['a crash', 'SIGKILL', []],
+  ['a crash without counters', 'SIGKILL', ['--usage-in-memory']],
+] as const)('0.5.0 releases stand still for two days after %s', async (_, signal, options) => {
   const program = buildRelease('508efdd')
-  const machine = { dataDir: makeDirectory(), cluster: uniqueCluster(), args: ['--multicast', 'off'] }
+  const machine = { dataDir: makeDirectory(), cluster: uniqueCluster(), args: ['--multicast', 'off', ...options] }
   const old = await startNode({ ...machine, program })
   const steps = '--steps 5,25,100 --every 1h'
   for (const command of [
@@ -60,31 +65,39 @@ test.each(['0.5.0', 'current'])(
   },
 )
 
-test('a 0.5.0 node that returns after a restore does not skip the steps of a later release', async () => {
-  const program = buildRelease('508efdd')
-  const machine = { dataDir: makeDirectory(), cluster: uniqueCluster(), args: ['--multicast', 'off'] }
-  const old = await startNode({ ...machine, program })
-  const file = join(makeDirectory(), 'flags.backup')
-  for (const command of [
-    ['create', 'f'],
-    ['backup', file],
-    ['release', 'f', '--guard', 'error'],
-  ])
-    await promisify(execFile)(process.execPath, [program, ...command, '--url', old.url])
-  await old.end('SIGKILL')
+test.each(['with', 'without'])(
+  'a 0.5.0 node that returns after a restore %s counters brings a later release at its step',
+  async (counters) => {
+    const program = buildRelease('508efdd')
+    const options = counters === 'with' ? [] : ['--usage-in-memory']
+    const machine = { dataDir: makeDirectory(), cluster: uniqueCluster(), args: ['--multicast', 'off', ...options] }
+    const old = await startNode({ ...machine, program })
+    const file = join(makeDirectory(), 'flags.backup')
+    for (const command of [
+      ['create', 'f'],
+      ['backup', file],
+      ['release', 'f', '--guard', 'error'],
+    ])
+      await promisify(execFile)(process.execPath, [program, ...command, '--url', old.url])
+    const hasSaved = () => readFileSync(join(machine.dataDir, 'usage', 'flags.db-wal')).includes('vitals')
+    if (counters === 'with') await expect.poll(hasSaved, { timeout: 90_000 }).toBe(true)
+    await old.end('SIGKILL')
 
-  const env = shiftClock(48)
-  const restored = await startNode({
-    ...machine,
-    dataDir: makeDirectory(),
-    env,
-    args: [...machine.args, '--restore', file],
-  })
-  const seeds = ['--seeds', (await meshOf(restored)).members[0]?.address ?? '']
-  const nodes = [restored, await startNode({ ...machine, program, env, args: [...machine.args, ...seeds] })]
-  await convergence(nodes)
-  for (const node of nodes) await expect.poll(() => readPercentages(node, 'f', [48, 48.9, 49.1])).toEqual([5, 5, 25])
-})
+    const env = shiftClock(48)
+    const restored = await startNode({
+      ...machine,
+      dataDir: makeDirectory(),
+      env,
+      args: [...machine.args, '--restore', file],
+    })
+    const seeds = ['--seeds', (await meshOf(restored)).members[0]?.address ?? '']
+    const nodes = [restored, await startNode({ ...machine, program, env, args: [...machine.args, ...seeds] })]
+    // Without counters, nothing shows that it was down, so it only hands over its changes.
+    if (counters === 'with') await convergence(nodes)
+    for (const node of counters === 'with' ? nodes : [restored])
+      await expect.poll(() => readPercentages(node, 'f', [48, 48.9, 49.1]), { timeout: 60_000 }).toEqual([5, 5, 25])
+  },
+)
 
 /** Starts a current and a 0.5.0 node. Their functions start them again, with their clocks some hours ahead. */
 async function startMixedCluster() {
@@ -112,6 +125,27 @@ test('a 0.5.0 node that comes back first does not hide an outage', async () => {
   const nodes = [first, await startCurrent(5, first)]
   await convergence(nodes)
   for (const node of nodes) await expect.poll(() => readPercentages(node, 'f', [5, 5.9, 6.1])).toEqual([5, 5, 100])
+})
+
+test.each(['before', 'after'])('an empty node that starts %s a 0.5.0 node notices its outage', async (order) => {
+  const program = buildRelease('508efdd')
+  const [cluster, dataDir] = [uniqueCluster(), makeDirectory()]
+  const args = ['--multicast', 'off']
+  const old = await startNode({ program, cluster, dataDir, args })
+  await releaseIn(old, 3_600_000, 'guarded')
+  for (const command of ['create unguarded', 'release unguarded --steps 5,100 --every 1h'])
+    await promisify(execFile)(process.execPath, [program, ...command.split(' '), '--url', old.url])
+  await old.end('SIGTERM')
+
+  const machines = [{ dataDir: makeDirectory() }, { dataDir, program }]
+  const nodes: NodeProcess[] = []
+  for (const machine of order === 'before' ? machines : machines.toReversed()) {
+    const seeds = nodes[0] ? ['--seeds', (await meshOf(nodes[0])).members[0]?.address ?? ''] : []
+    nodes.push(await startNode({ ...machine, cluster, env: shiftClock(5), args: [...args, ...seeds] }))
+  }
+  for (const node of nodes)
+    for (const key of ['guarded', 'unguarded'])
+      await expect.poll(() => readPercentages(node, key, [5, 5.9, 6.1]), { timeout: 60_000 }).toEqual([5, 5, 100])
 })
 
 test('resuming after an outage does not overwrite an edit that only a 0.5.0 node has', async () => {

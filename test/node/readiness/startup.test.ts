@@ -156,8 +156,7 @@ test('a node is ready when the flags that it received are active, although later
   activation.mockReturnValue(new Promise(() => undefined))
   startup.onEvent({ type: 'synced', with: 'peer', received: 3_000, sent: 0 })
   resolve()
-  await promise
-  expect([startup.reason(), calls]).toEqual([null, 1])
+  await expect.poll(() => [startup.reason(), calls]).toEqual([null, 1])
 })
 
 test('a node that receives its first flags reports the progress', () => {
@@ -209,6 +208,5 @@ test('a node of an empty cluster takes no traffic while it prepares restored fla
   startup.onEvent({ type: 'changed', keys: [], local: false })
   expect(startup.isStarting()).toBe(true)
   resolve()
-  await promise
-  expect(startup.isStarting()).toBe(false)
+  await expect.poll(() => startup.isStarting()).toBe(false)
 })

@@ -45,6 +45,7 @@ export function loneNode(more: Partial<NodeView> = {}): NodeView {
     isUnconfirmed: () => false,
     answerPeer: () => ({}),
     onStale: () => undefined,
+    fencedPeers: () => [],
     lacksSeeds: () => false,
     stampLeadMs: () => 0,
     forget: () => false,
