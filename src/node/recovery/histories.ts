@@ -70,7 +70,7 @@ export class Histories {
     this.#deps = deps
     this.#uptime = deps.file.uptime
     this.#reader = reader
-    this.#olderPeers = new OlderPeers(reader, () => this.livePeers())
+    this.#olderPeers = new OlderPeers(reader, () => [deps.mesh.membership.self, ...this.livePeers()])
   }
 
   own(): History {

@@ -45,13 +45,14 @@ type Reader = Pick<PeerReader, 'lastRoot' | 'readRegister' | 'scanCounters'>
 /** Reconstructs the history of peers on 0.5.0 and earlier from their data, because they record no uptime. */
 export class OlderPeers {
   readonly #reader: Reader
-  readonly #livePeers: () => readonly MemberView[]
+  /** Includes this node, whose counters may already have reached the peer. */
+  readonly #liveNodes: () => readonly MemberView[]
   /** By member and incarnation. A scan can transfer megabytes. */
   readonly #scans = new BoundedCache<string, Promise<Traces | undefined>>(membersMax)
 
-  constructor(reader: Reader, livePeers: () => readonly MemberView[]) {
+  constructor(reader: Reader, liveNodes: () => readonly MemberView[]) {
     this.#reader = reader
-    this.#livePeers = livePeers
+    this.#liveNodes = liveNodes
   }
 
   /** Returns the time of the last restore that the peer knows, or 0. */
@@ -104,6 +105,6 @@ export class OlderPeers {
   }
 
   #findLive(node: string): MemberView | undefined {
-    return this.#livePeers().find(({ id }) => id.startsWith(node))
+    return this.#liveNodes().find(({ id }) => id.startsWith(node))
   }
 }

@@ -139,9 +139,18 @@ test.each(['before', 'after'])('an empty node that starts %s a 0.5.0 node notice
 
   const machines = [{ dataDir: makeDirectory() }, { dataDir, program }]
   const nodes: NodeProcess[] = []
+  // The first node's counters must not look like a sign of life from before the second one's start.
+  const laterHours = 4 / 3_600
   for (const machine of order === 'before' ? machines : machines.toReversed()) {
     const seeds = nodes[0] ? ['--seeds', (await meshOf(nodes[0])).members[0]?.address ?? ''] : []
-    nodes.push(await startNode({ ...machine, cluster, env: shiftClock(5), args: [...args, ...seeds] }))
+    nodes.push(
+      await startNode({
+        ...machine,
+        cluster,
+        env: shiftClock(5 + nodes.length * laterHours),
+        args: [...args, ...seeds],
+      }),
+    )
   }
   for (const node of nodes)
     for (const key of ['guarded', 'unguarded'])

@@ -105,7 +105,8 @@ function nextText(flag: Flag, { environment, next, stop, waiting }: ListedRollou
   if (stop) return 'stopped'
   if (next && waiting) return `${describeShares(flag, next.weights)} ${waitingText(waiting, Date.now(), utcTime)}`
   const state = releaseState(flag, environment, Date.now())
-  if (rolloutIn(flag, environment)?.release?.afterOutage) return 'on hold until all nodes are back (see members)'
+  if (rolloutIn(flag, environment)?.release?.afterOutage)
+    return 'on hold until all nodes are back (see members and forget)'
   if (state === 'suspended') return 'on hold until the rollout is served again'
   return describeNextStep(flag, environment, Date.now(), utcTime) ?? (state === 'paused' ? 'none (paused)' : 'none')
 }
