@@ -62,3 +62,8 @@ test('an older node does not become a bridge to a quarantined one', async () => 
   const fence = createFence([{ ...returning, isOutdated: true }, stranded], { others: ['b'] })
   expect(await fence.judge(member('a'))).toMatchObject({ kind: 'quarantine' })
 })
+
+test.each([true, false])('a crashed node keeps serving if it already does: %s', async (isServing) => {
+  const verdict = await createFence([{ ...crashed, isServing }], {}).judge(member('a'))
+  expect(verdict).toMatchObject({ kind: 'quarantine', keepsServing: isServing })
+})

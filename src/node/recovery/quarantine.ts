@@ -4,7 +4,6 @@ import { isObject } from '../../base/is-object.ts'
 import type { Mesh } from '../../mesh/mesh.ts'
 import type { Address, Collection } from '../../replica/ports.ts'
 import { readRestoreMarker } from '../../replica/restore-marker.ts'
-import type { History } from './histories.ts'
 
 /** Restored nodes repeat their notice every few seconds. Once they stop, the returning node serves again. */
 const noticeMs = 10_000
@@ -12,6 +11,12 @@ const doubt =
   'cannot rule out that its cluster was still running, because a member or seed is unreachable, or crashed around that time'
 const drillAdvice = 'If the restore was a drill, stop the restored nodes.'
 const advice = `If the cluster was lost, restart the returning node with --rejoin. ${drillAdvice}`
+
+export interface QuarantineTerms {
+  readonly root: string
+  /** True for 0.5.0 nodes, which cannot be told to stop, and if stopping could take down all of production. */
+  readonly keepsServing: boolean
+}
 
 export interface QuarantineDeps {
   readonly mesh: Pick<Mesh, 'questions'>
@@ -22,8 +27,7 @@ export interface QuarantineDeps {
 
 /**
  * A node that returns after a restore cannot always tell a disaster from a drill. Quarantine is safe in both cases: the
- * restored nodes copy its changes and send it none of theirs, and it serves nothing. Versions up to 0.5.0 cannot be told
- * to stop, so they keep serving their own data, as in a partition.
+ * restored nodes copy its changes and send it none of theirs, and it normally serves nothing.
  */
 export class Quarantine {
   readonly #deps: QuarantineDeps
@@ -37,17 +41,17 @@ export class Quarantine {
   }
 
   /** Starts or extends a returning node's quarantine. */
-  async impose(address: Address, { root = '', isOutdated }: Pick<History, 'isOutdated' | 'root'>): Promise<void> {
+  async impose(address: Address, { root, keepsServing }: QuarantineTerms): Promise<void> {
     const { mesh, rules, now, logger } = this.#deps
-    const hint = isOutdated
-      ? explainOlder(address)
+    const hint = keepsServing
+      ? explainServing(address)
       : `The node at ${address} has returned after the restore. It ${doubt}. ${advice}`
-    if (isOutdated && !this.includes(address))
+    if (keepsServing && !this.includes(address))
       logger.error({ member: address, reason: hint }, 'cannot merge with a peer')
     const node = this.#nodes.getOrInsert(address, { root, hint })
     // The notice comes first, because a starting node would become ready at the end of the sync.
     const mayCopy =
-      isOutdated || (await mesh.questions.ask(address, { quarantinedBy: this.#restoredWallMs() })) === true
+      keepsServing || (await mesh.questions.ask(address, { quarantinedBy: this.#restoredWallMs() })) === true
     if (mayCopy && node.copiedRoot !== root && rules.copyFrom(now(), address)) node.root = root
   }
 
@@ -90,9 +94,9 @@ export class Quarantine {
   }
 }
 
-function explainOlder(address: Address): string {
+function explainServing(address: Address): string {
   return (
-    `The node at ${address} runs 0.5.0 or earlier, and its cluster may have been running during the restore. This node copies its changes, but sends it none, so it serves its own flags. ` +
+    `The node at ${address} belongs to a cluster that may have been running during the restore. This node copies its changes, but sends it none, so it serves its own flags. ` +
     `If that cluster was lost, restart this node with --rejoin. ${drillAdvice}`
   )
 }

@@ -4,6 +4,7 @@ import type { Config } from '../../config/config.ts'
 import type { Address, Collection, MemberView, NodeId } from '../../replica/ports.ts'
 import { type RestoreMarker, readRestoreMarker } from '../../replica/restore-marker.ts'
 import type { Histories, History } from './histories.ts'
+import type { QuarantineTerms } from './quarantine.ts'
 
 export interface RestoreFenceDeps {
   readonly config: Pick<Config, 'rejoin'>
@@ -14,7 +15,7 @@ export interface RestoreFenceDeps {
 export type Verdict =
   | { readonly kind: 'admit'; readonly isOutdated?: boolean | undefined }
   | { readonly kind: 'refuse' } // It belongs to the original cluster or another restore, or has not answered.
-  | ({ readonly kind: 'quarantine' } & Pick<History, 'isOutdated' | 'root'>) // Its cluster may have been running.
+  | ({ readonly kind: 'quarantine'; readonly isOutdated?: boolean | undefined } & QuarantineTerms) // Its cluster may have been running.
 
 /**
  * Keeps restored data out of a cluster that was never lost. Once it has met that cluster, it admits only nodes from the
@@ -49,15 +50,16 @@ export class RestoreFence {
     const others = this.#histories.livePeers().filter(({ id }) => id !== member.id)
     const answers = await Promise.all(others.map((other) => this.#question(other, marker)))
     if (this.#originals.size > 0) return { kind: 'refuse' }
-    const wasDown = (node: History | undefined) =>
-      node !== undefined && (this.#isSameRestore(node) || !includesTime(node.crashes ?? [], marker.restoredWallMs))
+    const witnesses = [peer, ...answers]
+      .filter((node) => node !== undefined)
+      .filter((node) => !this.#isSameRestore(node))
+    const mayHaveRun = witnesses.some(({ crashes = [] }) => includesTime(crashes, marker.restoredWallMs))
+    const { isOutdated, isServing, root = '', peers = 0 } = peer
     // An older node has no fence, so it would pass the data on to a quarantined one.
-    const wouldLeak = (node: History | undefined) => peer.isOutdated && node?.lacksPeers && !this.#isSameRestore(node)
-    const hasAllPeers = !peer.lacksPeers && (peer.peers ?? 0) <= others.length + 1 && !answers.some(wouldLeak)
-    const { isOutdated, root } = peer
-    return hasAllPeers && [peer, ...answers].every(wasDown)
-      ? { kind: 'admit', isOutdated }
-      : { kind: 'quarantine', isOutdated, root }
+    const lacksPeers = (isOutdated ? witnesses : [peer]).some((node) => node.lacksPeers)
+    const hasAllPeers = !lacksPeers && peers <= others.length + 1 && !answers.includes(undefined)
+    if (hasAllPeers && !mayHaveRun) return { kind: 'admit', isOutdated }
+    return { kind: 'quarantine', isOutdated, root, keepsServing: isOutdated === true || (mayHaveRun && isServing) }
   }
 
   /** Returns a member's history, and notes whether it belongs to the original cluster. */

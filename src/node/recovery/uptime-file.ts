@@ -83,7 +83,7 @@ async function readUptime(dataDir: string, database: Database, nowMs: number): P
   const [periods, crashes] = [fields.filter(isPeriod), Array.isArray(run.crashes) ? (run.crashes as Period[]) : []]
   if (database.wasClosed || !run.isServing) return { periods, crashes }
   const beatMs = run.hasHeartbeat ? await readLastBeat(dataDir) : 0
-  const lastMs = beatMs < savedMs + unrecordedMsMax ? Math.max(savedMs, beatMs) : savedMs
+  const lastMs = Math.max(savedMs, Math.floor(database.storedWallMs), beatMs < savedMs + unrecordedMsMax ? beatMs : 0)
   // A power cut loses the beats that the kernel had not written yet.
   const hasRebooted = lastMs < nowMs - 1_000 * os.uptime()
   if (!run.hasHeartbeat || hasRebooted) crashes.push([lastMs, Math.min(nowMs, savedMs + saveEveryMs)])
