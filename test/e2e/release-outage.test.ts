@@ -68,6 +68,24 @@ test('after an outage, a release waits for all nodes', async () => {
   await expect.poll(() => percentages(second, 24.9, 25.1, 26.1)).toEqual([5, 25, 100])
 })
 
+test('a node with a new disk also waits for a member that only its peer knows', async () => {
+  const cluster = uniqueCluster()
+  const start = createMachine(cluster)
+  const a = await start(0)
+  const lost = await createMachine(cluster)(0, a)
+  const address = (await meshOf(lost)).members[0]?.address ?? ''
+  await release(a)
+  await convergence([a, lost])
+  await a.end('SIGTERM')
+  await lost.end('SIGKILL')
+
+  const first = await start(24)
+  const added = await createMachine(cluster)(24, first)
+  expect(await percentages(added, 24, 48)).toEqual([5, 5])
+  expect(await run(first, 'forget', address)).toMatchObject({ code: 0 })
+  await expect.poll(() => percentages(added, 24.9, 25.1)).toEqual([5, 25])
+})
+
 test('a node that restarts alone does not rewind a release that its peer kept serving', async () => {
   const cluster = uniqueCluster()
   const [startA, startB] = [createMachine(cluster), createMachine(cluster)]

@@ -78,11 +78,16 @@ export function automateRollouts(deps: AutomationDeps) {
     }
     await Promise.all(stops)
     await deps.refreshServices(now().wallMs)
-    for (const step of releases.judge(now().wallMs, rank())) void writeChange(step, releaseActor, 'step', deps)
+    void takeSteps(releases.judge(now().wallMs, rank()))
     // Until the repair at startup has run, a release may appear to be further along than it is.
     if (!deps.uptime.known.isServing) return
     repair.check()
     for (const change of findClockChanges(source, releases.list(now().wallMs), now().wallMs)) void writeClock(change)
+  }
+
+  async function takeSteps(steps: readonly FlagChange[]): Promise<void> {
+    if (steps.length === 0 || !(await repair.hasAllNodes())) return
+    for (const step of steps) void writeChange(step, releaseActor, 'step', deps)
   }
 
   function* judgeGuards(rollout: Compared): Steps<FlagChange | undefined> {

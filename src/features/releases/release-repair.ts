@@ -53,10 +53,12 @@ export class ReleaseRepair implements OutageRepair {
   }
 
   async run(): Promise<void> {
-    const { uptime, outOfReach, now, write } = this.#deps
-    // A node that returns during the questions is not asked.
-    const hadAllNodes = outOfReach() === 0
-    const [unshared, hasAllAnswers] = await Promise.all([this.#findUnshared(), uptime.askPeers()])
+    const { uptime, now, write } = this.#deps
+    const [hadAllNodes, unshared, hasAllAnswers] = await Promise.all([
+      this.hasAllNodes(),
+      this.#findUnshared(),
+      uptime.askPeers(),
+    ])
     const { wallMs } = now()
     // Whatever came before the first known period has to count as an outage.
     const outages: Period[] = [[0, uptime.known.list(wallMs)[0]?.[0] ?? wallMs], ...uptime.known.outages(wallMs)]
@@ -74,6 +76,12 @@ export class ReleaseRepair implements OutageRepair {
       const change = resumeAfterOutage(place, listOutages(place), cannotWait || (hadAllNodes && hasAllAnswers), wallMs)
       if (change) await write(change)
     }
+  }
+
+  /** Asks the peers too, because a node with a new disk has never heard of the members that are down. */
+  async hasAllNodes(): Promise<boolean> {
+    const { uptime, outOfReach } = this.#deps
+    return outOfReach() === 0 && !(await uptime.askRepairs({ missesNodes: true })).includes(true)
   }
 
   listAutomatedRegisters(): readonly string[] {
@@ -111,8 +119,9 @@ export class ReleaseRepair implements OutageRepair {
     })
   }
 
-  /** Says whether this node serves a person's edit of a release, or a later one. Null if it serves nothing yet. */
+  /** `servesEdit` asks for a person's edit of a release, or a later one. Null means that the node serves nothing yet. */
   answer(question: unknown): boolean | null | undefined {
+    if (isObject(question) && question.missesNodes) return this.#deps.outOfReach() > 0
     if (!isObject(question) || !Array.isArray(question.servesEdit)) return undefined
     const [namespace = '', key = '', environment = '', stamp = ''] = question.servesEdit.map(String)
     return this.#deps.uptime.known.isServing ? this.#lastEdit(namespace, key, environment) >= stamp : null
