@@ -24,6 +24,7 @@ function createFence(answers: (History | undefined)[], { isClone = false, others
   const deps = { config: { rejoin: false }, rules: { get: () => marker }, logger: { error() {} } }
   const histories = {
     own: () => restored,
+    ask: async () => answers.shift(),
     investigate: async () => answers.shift(),
     livePeers: () => others.map(member),
   }

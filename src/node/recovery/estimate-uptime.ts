@@ -22,6 +22,8 @@ export interface StoredUptime {
   readonly periods: readonly Period[]
   /** The node crashed at some point in each of these periods, so it may have been serving during them. */
   readonly crashes: readonly Period[]
+  /** Until this time, `periods` is an estimate that leaves out any outages. */
+  readonly estimatedUntilMs?: number | undefined
   /** True if nothing shows even roughly when the node crashed. */
   readonly isGuess?: boolean
 }

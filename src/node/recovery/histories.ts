@@ -29,6 +29,8 @@ const counterGapMsMax = 120_000
 /** What a node tells its peers about its data. */
 export interface History {
   readonly periods: readonly Period[]
+  /** It has no record of any outages before this time. */
+  readonly estimatedUntilMs?: number | undefined
   readonly isServing: boolean
   /** When it stopped serving, unless it is serving or never has. */
   readonly stoppedMs?: number | undefined
@@ -51,7 +53,7 @@ export interface HistoriesDeps {
   readonly config: Pick<Config, 'rejoin' | 'restore'>
   readonly mesh: Pick<Mesh, 'hasSilentSeed' | 'membership' | 'questions'>
   readonly rules: Pick<Collection, 'get' | 'root'>
-  readonly file: Pick<UptimeFile, 'crashes' | 'uptime'>
+  readonly file: Pick<UptimeFile, 'crashes' | 'estimatedUntilMs' | 'uptime'>
   readonly now: () => Now
 }
 
@@ -78,6 +80,7 @@ export class Histories {
     const hasDeadMember = mesh.membership.members().some(({ state }) => state === 'dead')
     return {
       periods: this.#uptime.list(now().wallMs),
+      estimatedUntilMs: file.estimatedUntilMs,
       isServing: this.#uptime.isServing,
       stoppedMs: this.#uptime.stoppedMs,
       isEmpty: rules.root() === emptyRoot,
@@ -156,6 +159,7 @@ export class Histories {
     if (!isOlder()) this.#older.set(id, now().monotonicMs)
     return {
       periods: [[estimateStart(member), Math.floor(now().wallMs)]],
+      estimatedUntilMs: estimateStart(member),
       isServing: true,
       isEmpty: false,
       restoredWallMs: 0,

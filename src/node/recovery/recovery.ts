@@ -197,8 +197,11 @@ export class Recovery implements ClusterUptime {
   async #askAndReverse(member: MemberView): Promise<History | undefined> {
     const history = await this.#histories.ask(member)
     const readRegister = (key: string) => this.#reader.readRegister(member.address, key)
-    const { periods = [], isServing, stoppedMs } = history ?? {}
-    if (isServing || stoppedMs)
+    const { periods = [], isServing, stoppedMs, estimatedUntilMs = 0 } = history ?? {}
+    // A peer that has started on 0.5.0 since a restore is only ahead because it counted the disaster as served.
+    const { restoredWallMs = 0 } = readRestoreMarker(this.#deps.rules) ?? {}
+    const hasSkipped = (history?.restoredWallMs ?? 0) < restoredWallMs && restoredWallMs < estimatedUntilMs
+    if ((isServing || stoppedMs) && !hasSkipped)
       await Promise.all(this.#repairs.map((repair) => repair.reverse({ periods, stoppedMs, readRegister })))
     return history
   }

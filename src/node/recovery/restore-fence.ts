@@ -23,20 +23,24 @@ export type Verdict =
  */
 export class RestoreFence {
   readonly #deps: RestoreFenceDeps
-  readonly #histories: Pick<Histories, 'investigate' | 'livePeers' | 'own'>
+  readonly #histories: Pick<Histories, 'ask' | 'investigate' | 'livePeers' | 'own'>
   readonly #originals = new Map<NodeId, Address>()
   /** Members with data from an unrelated restore, such as a forgotten drill. */
   readonly #strays = new Set<NodeId>()
 
-  constructor(deps: RestoreFenceDeps, histories: Pick<Histories, 'investigate' | 'livePeers' | 'own'>) {
+  constructor(deps: RestoreFenceDeps, histories: Pick<Histories, 'ask' | 'investigate' | 'livePeers' | 'own'>) {
     this.#deps = deps
     this.#histories = histories
   }
 
   async judge(member: MemberView): Promise<Verdict> {
     const marker = readRestoreMarker(this.#deps.rules)
-    if (!marker?.restoredWallMs || this.#deps.config.rejoin || marker.members.includes(member.id))
-      return { kind: 'admit' }
+    if (!marker?.restoredWallMs || marker.members.includes(member.id)) return { kind: 'admit' }
+    if (this.#deps.config.rejoin) {
+      const { isOutdated, estimatedUntilMs = 0 } = (await this.#histories.ask(member)) ?? {}
+      // One that has been running since before the restore has nothing to repair.
+      return { kind: 'admit', isOutdated: isOutdated && marker.restoredWallMs < estimatedUntilMs }
+    }
     const peer = await this.#question(member, marker)
     if (peer && this.#isSameRestore(peer)) return { kind: 'admit', isOutdated: peer.isOutdated }
     if (!peer || this.#strays.has(member.id) || this.#originals.size > 0) return { kind: 'refuse' }

@@ -30,6 +30,7 @@ export async function openUptimeFile(
 ): Promise<UptimeFile> {
   const path = uptimePath(dataDir)
   const stored = await readUptime(dataDir, database, Math.floor(now().wallMs))
+  const { estimatedUntilMs, isGuess = false } = stored
   const uptime = new Uptime(stored.periods)
   const crashes = stored.crashes.filter(isPeriod).slice(-crashesMax)
   // Both settings ask the node to spare an SD card.
@@ -39,7 +40,7 @@ export async function openUptimeFile(
   async function write(): Promise<void> {
     if (dataDir === memoryOnly) return
     const [{ wallMs }, { isServing }] = [now(), uptime]
-    const fields = [wallMs, ...uptime.list(wallMs), { crashes, hasHeartbeat, isServing }]
+    const fields = [wallMs, ...uptime.list(wallMs), { crashes, estimatedUntilMs, hasHeartbeat, isServing }]
     await writeFile(`${path}.new`, JSON.stringify(fields), { mode: privateMode, flush: true })
     await rename(`${path}.new`, path)
     wasServing = isServing
@@ -58,7 +59,8 @@ export async function openUptimeFile(
   return {
     uptime,
     crashes,
-    isGuess: stored.isGuess === true,
+    estimatedUntilMs,
+    isGuess,
     save,
     close() {
       clearInterval(timer)
@@ -77,17 +79,21 @@ async function readUptime(dataDir: string, database: Database, nowMs: number): P
   const savedMs = Math.floor(Number(savedWallMs))
   // An earlier release may have run on this directory since, without updating the file.
   const isCurrent = database.storedWallMs < savedMs + 2 * saveEveryMs
-  if (!isCurrent) return estimateUptime(dataDir, database, nowMs)
+  if (!isCurrent) {
+    const estimate = estimateUptime(dataDir, database, nowMs)
+    return { ...estimate, estimatedUntilMs: estimate.periods[0]?.[1] }
+  }
 
   const run = fields.find(isObject) ?? {}
   const [periods, crashes] = [fields.filter(isPeriod), Array.isArray(run.crashes) ? (run.crashes as Period[]) : []]
-  if (database.wasClosed || !run.isServing) return { periods, crashes }
+  const estimatedUntilMs = Number(run.estimatedUntilMs) || 0
+  if (database.wasClosed || !run.isServing) return { periods, crashes, estimatedUntilMs }
   const beatMs = run.hasHeartbeat ? await readLastBeat(dataDir) : 0
   const lastMs = Math.max(savedMs, Math.floor(database.storedWallMs), beatMs < savedMs + unrecordedMsMax ? beatMs : 0)
   // A power cut loses the beats that the kernel had not written yet.
   const hasRebooted = lastMs < nowMs - 1_000 * os.uptime()
   if (!run.hasHeartbeat || hasRebooted) crashes.push([lastMs, Math.min(nowMs, savedMs + saveEveryMs)])
-  return { periods: [...periods, [savedMs, lastMs]], crashes }
+  return { periods: [...periods, [savedMs, lastMs]], crashes, estimatedUntilMs }
 }
 
 function uptimePath(dataDir: string): string {

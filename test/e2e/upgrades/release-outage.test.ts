@@ -99,6 +99,35 @@ test.each(['with', 'without'])(
   },
 )
 
+test.each(['0.5.0', 'upgraded'])(
+  '--rejoin does not adopt the steps that a survivor has skipped: %s',
+  async (version) => {
+    const program = buildRelease('508efdd')
+    const args = ['--multicast', 'off', '--usage-in-memory']
+    const survivor = { dataDir: makeDirectory(), cluster: uniqueCluster(), args }
+    let old = await startNode({ ...survivor, program })
+    await releaseIn(old, 3_600_000)
+    const file = join(makeDirectory(), 'flags.backup')
+    await promisify(execFile)(process.execPath, [program, 'backup', file, '--url', old.url])
+    await old.end('SIGKILL')
+
+    const machine = { ...survivor, dataDir: makeDirectory() }
+    const restored = await startNode({ ...machine, env: shiftClock(5), args: [...args, '--restore', file] })
+    await expect.poll(() => readPercentages(restored, 'f', [5.9, 6.1])).toEqual([5, 100])
+    await restored.end('SIGTERM')
+    const env = shiftClock(5.05)
+    old = await startNode({ ...survivor, program, env })
+    if (version === 'upgraded') {
+      await old.end('SIGTERM')
+      old = await startNode({ ...survivor, env })
+    }
+    const rejoin = [...args, '--rejoin', '--seeds', (await meshOf(old)).members[0]?.address ?? '']
+    const nodes = [old, await startNode({ ...machine, env, args: rejoin })]
+    await convergence(nodes)
+    for (const node of nodes) expect(await readPercentages(node, 'f', [5.9, 6.2])).toEqual([5, 100])
+  },
+)
+
 /** Starts a current and a 0.5.0 node. Their functions start them again, with their clocks some hours ahead. */
 async function startMixedCluster() {
   const [program, cluster] = [buildRelease('508efdd'), uniqueCluster()]
