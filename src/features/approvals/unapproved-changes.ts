@@ -34,8 +34,8 @@ type Place = Pick<UnseenMerge, 'namespace' | 'environment'>
 /** A write without approval that affects an environment, for a segment only if the environment uses it. */
 interface Unapproved {
   readonly version: string
-  /** False if the resource has later writes. This node can then have had it for a long time. */
-  readonly isNewest: boolean
+  /** False for this node's own writes, and if the resource has later ones. */
+  readonly hasJustArrived: boolean
 }
 
 /** Milliseconds after which connected nodes have certainly received a write. */
@@ -81,7 +81,7 @@ function rulesOf({ policies }: UnapprovedChangesDeps, namespace: string): readon
 
 /** Returns the newest unapproved write of a separated node by environment. Reads one log entry for connected nodes. */
 function* unapprovedIn(
-  { log }: UnapprovedChangesDeps,
+  { log, nodeId }: UnapprovedChangesDeps,
   { kind, namespace, key }: Resource,
   version: string | null,
   rules: readonly Rule[],
@@ -107,7 +107,10 @@ function* unapprovedIn(
         affects(change, environment, () => true, [environment]) &&
         !onlyPauses(change, environment, Date.parse(entry.at))
       )
-        found.set(environment, { version: entry.version, isNewest: entry.id === newest.id })
+        found.set(environment, {
+          version: entry.version,
+          hasJustArrived: entry.id === newest.id && entry.node !== nodeId,
+        })
   }
   return found
 }
@@ -133,7 +136,7 @@ function* servedSegments(
       const firstUse = (unused < 0 ? history : history.slice(0, unused)).at(-1)
       // Approvers see the segments that come into use, unless their node did not have the change yet.
       const isLater = firstUse && isPermitted(firstUse) && firstUse.version > write.version
-      const isSeen = isLater && !(firstUse.node === nodeId && write.isNewest)
+      const isSeen = isLater && !(firstUse.node === nodeId && write.hasJustArrived)
       if (!isSeen) found.set(segment, { namespace, key: flag.key, environment, segment })
     }
   }

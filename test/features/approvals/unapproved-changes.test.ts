@@ -2,7 +2,9 @@ import { setTimeout as delay, setImmediate } from 'node:timers/promises'
 import { expect, test, vi } from 'vitest'
 import { yieldEvery } from '../../../src/base/pauses/yield-every.ts'
 import { withLongSegments } from '../../../src/catalog/long-segments/long-segments.ts'
+import type { CatalogChange } from '../../../src/catalog/ports.ts'
 import { watchMerges } from '../../../src/features/approvals/merge-watch.ts'
+import { unapprovedChanges } from '../../../src/features/approvals/unapproved-changes.ts'
 import { createFreezes } from '../../../src/features/freezes/freezes.ts'
 import { createTestMesh, idOf, type TestNode } from '../../catalog/testbed.ts'
 import { approvalsOf } from './approvals-of.ts'
@@ -115,5 +117,15 @@ test('a node reports a changed segment that it did not have when it turned on a 
 test('nodes report no segment that is not in use, or that the approvers of the flag have seen', async () => {
   expect(await warnings(protect, addUser)).toEqual([])
   const change = (node: TestNode) => addUser(node).then(() => release(node))
+  expect(await warnings(async () => undefined, change, protect)).toEqual([])
+})
+
+test('a node does not report its own segment if an approval overtakes the check', async () => {
+  async function change(node: TestNode) {
+    const changed = new Promise<CatalogChange>((resolve) => node.catalog.onChange(resolve))
+    await addUser(node)
+    await release(node)
+    expect(await yieldEvery(unapprovedChanges({ ...node.catalog, nodeId: idOf(1) }, await changed))).toEqual([])
+  }
   expect(await warnings(async () => undefined, change, protect)).toEqual([])
 })
