@@ -37,7 +37,14 @@ test.each([
 
 test.each([
   { name: 'a graceful shutdown', wasClosed: true, nowMs: 1.5 * dayMs, outages: [[dayMs, 1.5 * dayMs]] },
-  { name: 'a crash', wasClosed: false, nowMs: 1.5 * dayMs, outages: [[dayMs, 1.5 * dayMs]] },
+  { name: 'a crash, whose time is unknown', wasClosed: false, nowMs: 1.5 * dayMs, outages: [] },
+  {
+    name: "a member's crash within the hour",
+    wasClosed: false,
+    lastContactWallMs: dayMs,
+    nowMs: 1.04 * dayMs,
+    outages: [],
+  },
   { name: 'a month without changes, and a crash', wasClosed: false, nowMs: 31 * dayMs, outages: [] },
   {
     name: "a member's crash a month ago",

@@ -8,8 +8,6 @@ import { DataDirectory } from '../../storage/data-directory.ts'
 export const unrecordedMsMax = 600_000
 /** Even an idle node saves the time of its last contact with a peer this often. */
 const contactEveryMs = 3_600_000
-/** If a lone node has left no trace for longer, it is far more likely to have been running without any changes. */
-const assumedOutageMsMax = 7 * 86_400_000
 
 export interface Database {
   /** The time of its last change, or 0 if it is empty. */
@@ -39,10 +37,10 @@ export function estimateUptime(dataDir: string, database: Database, nowMs: numbe
   // The flags may not have changed for weeks before a crash, but a node that serves anyone keeps saving its counters.
   const countedMs = readLastCountedMs(join(dataDir, 'usage'))
   if (countedMs !== undefined) return crashAfter(Math.max(storedWallMs, countedMs), unrecordedMsMax)
-  if (storedWallMs - lastContactWallMs < contactEveryMs) return crashAfter(storedWallMs, contactEveryMs)
-  // Repeating a release's steps does less harm than skipping them.
-  const guess = { ...crashAfter(storedWallMs, Number.POSITIVE_INFINITY), isGuess: true }
-  return nowMs - storedWallMs < assumedOutageMsMax ? guess : { ...guess, periods: [] }
+  const hasMissedContact = storedWallMs - lastContactWallMs < contactEveryMs && nowMs - storedWallMs > contactEveryMs
+  if (hasMissedContact) return crashAfter(storedWallMs, contactEveryMs)
+  // It may have been serving until a moment ago, so assuming an outage could rewind finished releases.
+  return { periods: [], crashes: [[storedWallMs, nowMs]], isGuess: true }
 }
 
 function readLastCountedMs(usageDir: string): number | undefined {

@@ -11,11 +11,18 @@ import { buildRelease } from './earlier-programs.ts'
 test.each([
   ['a shutdown', 'SIGTERM', []],
   ['a crash', 'SIGKILL', []],
-  ['a crash without counters', 'SIGKILL', ['--usage-in-memory']],
+  ["a member's crash without counters", 'SIGKILL', ['--usage-in-memory']],
 ] as const)('0.5.0 releases stand still for two days after %s', async (_, signal, options) => {
   const program = buildRelease('508efdd')
   const machine = { dataDir: makeDirectory(), cluster: uniqueCluster(), args: ['--multicast', 'off', ...options] }
   const old = await startNode({ ...machine, program })
+  if (options.length > 0) {
+    const args = [...machine.args, '--seeds', (await meshOf(old)).members[0]?.address ?? '']
+    const peer = await startNode({ ...machine, program, args, dataDir: makeDirectory() })
+    await ask(peer, 'POST', '/flags?ack=all', { key: 'shared' })
+    await convergence([old, peer])
+    await peer.end('SIGKILL')
+  }
   const steps = '--steps 5,25,100 --every 1h'
   for (const command of [
     'create guarded',
@@ -30,7 +37,8 @@ test.each([
     await promisify(execFile)(process.execPath, [program, ...command.split(' '), '--url', old.url])
   await old.end(signal)
 
-  for (const dataDir of [copyDirectory(machine.dataDir), machine.dataDir]) {
+  // A member's own directory would wait for its peer.
+  for (const dataDir of [copyDirectory(machine.dataDir), ...(options.length > 0 ? [] : [machine.dataDir])]) {
     const node = await startNode({ ...machine, dataDir, env: shiftClock(48) })
     for (const key of ['guarded', 'unguarded'])
       expect(await readPercentages(node, key, [48, 48.9, 49.1, 50.1]), key).toEqual([5, 5, 25, 100])
