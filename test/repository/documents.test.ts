@@ -75,9 +75,11 @@ test('the clients for other languages have the version of package.json', () => {
   expect(files.filter((file) => !read(file).split(/["<>]/).includes(manifest.version))).toEqual([])
 })
 
-test('only the page on upgrades names earlier versions of nodes', () => {
+test('only one reference page names earlier versions of nodes', () => {
   const manual = pages.filter((page) => /^docs\/(guides|reference)/.test(page))
-  expect(manual.filter((page) => /(version|than|^\|) 0\.\d\.0/m.test(read(page)))).toEqual(['docs/guides/upgrade.md'])
+  expect(manual.filter((page) => /(version|than|^\|) 0\.\d\.0/m.test(read(page)))).toEqual([
+    'docs/reference/older-versions.md',
+  ])
 })
 
 test('a build with unreleased changes reports another version than the last release', () => {
