@@ -256,6 +256,16 @@ test.each(['', ' --min-users 1'])(
   },
 )
 
+test('a step waits for an unreachable member that only a peer knows', heavy, async () => {
+  const { run, visit, after, catalog } = await company()
+  const peersMissNodes = vi.spyOn(releasesOf(catalog).uptime, 'askRepairs').mockResolvedValue([false, true])
+  await run(`${release} --min-users 1`)
+  await visit(1)
+  expect(await after(30)).toBe('On for 25%')
+  peersMissNodes.mockResolvedValue([false, false])
+  expect(await after(0)).toBe('On for 50%')
+})
+
 test('a step waits out a freeze', heavy, async () => {
   const { run, visit, after } = await company()
   for (const line of [`${release} --min-users 1`, 'freeze production --until +1h']) await run(line)

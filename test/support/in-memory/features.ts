@@ -14,10 +14,12 @@ import { createMemoryUsage } from './usage.ts'
 
 const defaults = readConfig([], {})
 
-const releases = new WeakMap<object, Releases>()
+type TestReleases = Releases & Pick<NodeServices, 'uptime'>
+
+const releases = new WeakMap<object, TestReleases>()
 
 /** The features of a testbed have no timers, so tests call `checkRollouts`. */
-export const releasesOf = (catalog: object) => releases.get(catalog) as Releases
+export const releasesOf = (catalog: object) => releases.get(catalog) as TestReleases
 
 /** Creates the features of a node without a mesh, and the services that its API shares with them. */
 export function createMemoryFeatures(
@@ -26,6 +28,7 @@ export function createMemoryFeatures(
   { usage = createMemoryUsage(), logger = pino({ level: 'silent' }), keyUses = new KeyUses('0000000000000001') } = {},
 ) {
   const { evaluations, counters } = usage
+  const uptime = createMemoryUptime()
   const all = createFeatures({
     catalog,
     config: { ...defaults, ...settings } as NodeServices['config'],
@@ -41,13 +44,13 @@ export function createMemoryFeatures(
       listen: () => undefined,
     },
     keyUses,
-    uptime: createMemoryUptime(),
+    uptime,
     rank: () => 0,
     outOfReach: () => 0,
     rules: { get: () => undefined, peers: () => [], root: catalog.root },
     onEvent: () => undefined,
   })
-  releases.set(catalog, all.releases)
+  releases.set(catalog, { ...all.releases, uptime })
   rememberApprovals(catalog, { ...all.signIn, ...all.approvals })
   // Tests create webhooks with any URL, so these must send nothing.
   all.webhooks.stop?.()
