@@ -23,7 +23,7 @@ const suspendedMs = 15_000
 const logWaitMs = 10_000
 const logCheckMs = 100
 const unknownCrash =
-  'an earlier version crashed without recording when, so check the progress of your releases with flags-mesh rollouts'
+  'an earlier version crashed without recording when, so releases may have skipped steps or finished early; check their flags with flags-mesh list'
 
 export type RecoveryDeps = HistoriesDeps &
   PeerReaderDeps &
