@@ -1,9 +1,12 @@
+import {
+  environmentsSetting,
+  environmentsTurnedOff,
+  environmentsWhere,
+} from '../../../authoring/edits/switch-patches.ts'
 import { isObject } from '../../../base/is-object.ts'
 import { stopRegisterKey } from '../../../base/register-keys.ts'
-import { defaultEnvironment } from '../../../evaluation/model/effective-settings.ts'
 import type { StopAction } from '../../../evaluation/model/stop.ts'
 import type { FlagStop } from '../../../evaluation/ruleset/stops.ts'
-import type { WriteKind } from '../write-kinds.ts'
 import type { WriteSlot } from '../write-slot.ts'
 
 /** What a write may do to the flag in an environment that a stop covers. */
@@ -106,39 +109,4 @@ export function intentOfPatch(patch: unknown, { hold = false }: { readonly hold?
     return verdict === 'end' && !found.held && released.includes(environment) ? 'warn' : verdict
   }
   return { ...intent, stop, decide } satisfies SwitchIntent
-}
-
-/** Returns the environments for which an unvalidated definition or patch sets `enabled` to this value. */
-export function environmentsSetting(body: unknown, enabled: boolean): readonly string[] {
-  return environmentsWhere(body, (settings) => settings.enabled === enabled)
-}
-
-/** Returns where an unvalidated definition or patch turns the flag off, or cancels a schedule that could turn it on. */
-export function environmentsTurnedOff(body: unknown): readonly string[] {
-  return environmentsWhere(body, ({ enabled, switchSchedule }) => enabled === false || switchSchedule === null)
-}
-
-function environmentsWhere(body: unknown, matches: (settings: Record<string, unknown>) => boolean): readonly string[] {
-  if (!isObject(body)) return []
-  const all = [
-    [defaultEnvironment, body],
-    ...Object.entries(isObject(body.environments) ? body.environments : {}),
-  ] as const
-  return all.flatMap(([name, settings]) => (isObject(settings) && matches(settings) ? name : []))
-}
-
-/** Returns the kind of a write that consists of these unvalidated merge patches. */
-export function kindOfPatches(patches: readonly unknown[]): WriteKind {
-  if (patches.length === 0 || patches.some((patch) => environmentsSetting(patch, false).length === 0)) return 'change'
-  if (patches.every((patch) => onlyTurnsOff(patch, false))) return 'switch-off'
-  return patches.every((patch) => onlyTurnsOff(patch, true)) ? 'off-and-zero' : 'change'
-}
-
-function onlyTurnsOff(settings: unknown, allowsZero: boolean): boolean {
-  if (!isObject(settings)) return false
-  const { enabled = false, switchSchedule = null, rolloutPercentage, environments = {}, ...others } = settings
-  const isZero = allowsZero && rolloutPercentage === 0 && settings.enabled === false
-  if (rolloutPercentage !== undefined && !isZero) return false
-  const isOff = enabled === false && switchSchedule === null && Object.keys(others).length === 0
-  return isOff && isObject(environments) && Object.values(environments).every((own) => onlyTurnsOff(own, allowsZero))
 }

@@ -1,7 +1,7 @@
 import { z } from 'zod'
+import { kindOfPatches } from '../../../authoring/edits/switch-patches.ts'
 import type { Catalog } from '../../../catalog/ports.ts'
 import type { WarnOfWrite } from '../../../catalog/warnings/change-warnings.ts'
-import { kindOfPatches } from '../../../catalog/writes/stops/intent.ts'
 import type { FlagDefinition } from '../../../evaluation/model/model.ts'
 import { flagDocumentSchema, flagKeySchema } from '../../../evaluation/model/schema.ts'
 import { writing } from '../../access/access.ts'
