@@ -5,7 +5,7 @@ import { clientName } from '../base/text/client-name.ts'
 import { printable } from '../base/text/printable.ts'
 import type { ApiResponse } from '../schemas/responses.ts'
 import { CommandError, RejectedError } from './command-error.ts'
-import { pathOf } from './connection/api-client.ts'
+import { pathOf, reportTimeoutMs } from './connection/api-client.ts'
 import { readDeclaredEnvironments } from './connection/read-environments.ts'
 import type { Session } from './connection/session.ts'
 import { ago } from './output/ago.ts'
@@ -13,6 +13,7 @@ import { ago } from './output/ago.ts'
 type Receipt = ApiResponse<'reach'>
 
 const askEveryMs = 200
+const readMsMax = 60_000
 export const defaultTimeoutMs = 30_000
 /** Rejected because of too many requests. Higher ones report that the node cannot answer now. */
 const tooManyRequests = 429
@@ -155,7 +156,14 @@ async function read(
   const path = pathOf('flags', key, 'reach')
   for (;;) {
     try {
-      return (await api.request({ method: 'GET', path, query: { namespace, version, environment } })) as Receipt
+      const leftMs = Math.ceil(sinceMs + timeoutMs - performance.now())
+      const query = { namespace, version, environment }
+      return (await api.request({
+        method: 'GET',
+        path,
+        query,
+        timeoutMs: Math.min(Math.max(leftMs, reportTimeoutMs), readMsMax),
+      })) as Receipt
     } catch (error) {
       if (!(error instanceof CommandError)) throw error
       const status = error instanceof RejectedError ? error.status : undefined

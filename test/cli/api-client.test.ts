@@ -69,3 +69,15 @@ test.each([
   await expect(createApiClient({ urls: url }).request({ method: 'POST', path: '/flags' })).rejects.toThrow('refused')
   expect(heard).toHaveLength(times)
 })
+
+test('a request with a timeout gives up on a hung node', async () => {
+  const api = createApiClient({ urls: await startSilentNode() })
+  await expect(api.request({ method: 'GET', path: '/flags', timeoutMs: 50 })).rejects.toThrow('No node responds')
+})
+
+test('a write that times out at a proxy says that it may still take effect', async () => {
+  const { url } = await startFakeNode(504, '<h1>Gateway Time-out</h1>')
+  await expect(createApiClient({ urls: url }).request({ method: 'POST', path: '/flags' })).rejects.toThrow(
+    'may still take effect',
+  )
+})

@@ -1,4 +1,6 @@
+import { classifyRequest } from '../../authoring/edits/classify-request.ts'
 import type { InputIssue } from '../../base/errors.ts'
+import { hedgeRequest } from '../../base/hedge-request.ts'
 import { parseJson } from '../../base/json/parse-json.ts'
 import { isRefusal, retryRefusals } from '../../base/retry-refusals.ts'
 import { unquoted } from '../../config/unquoted.ts'
@@ -21,9 +23,14 @@ export interface ApiRequest {
   readonly lastEventId?: string
   /** False if the caller handles changes that require approval. By default, the client proposes them. */
   readonly proposes?: boolean
+  /** How long `request` waits for the response. Default: as long as the connection lasts. */
+  readonly timeoutMs?: number
   /** Called with the number of bytes sent so far. */
   readonly onSent?: (bytes: number) => void
 }
+
+/** The timeout for reads that only report on a finished write. It leaves time to get past a hung node. */
+export const reportTimeoutMs = 10_000
 
 /** Returns a path below `/api/v1` with escaped segments: `pathOf('flags', key, 'history')`. */
 export function pathOf(...segments: readonly string[]): string {
@@ -64,6 +71,8 @@ export function credentialsOf({ apiKey }: Access): Record<string, string> {
   throw new CommandError(`The API key contains ${found}. Set FLAGS_API_KEY to the key alone.`)
 }
 
+const unknownOutcome =
+  'The change may still take effect. Check flags-mesh audit before you retry, and use --url to reach a healthy node directly.'
 const sentChunkBytes = 64 * 1024
 /**
  * Keeps each response as long as its body. When the garbage collector takes a response, `fetch` cancels its unread
@@ -101,7 +110,7 @@ export function createApiClient(access: Access): ApiClient {
       }),
       ...(signal && { signal }),
     })
-    const sending = { path: `/api/v1${path}${search}`, isRead: method === 'GET', request, onWarning, silentMs }
+    const sending = { path: `/api/v1${path}${search}`, asked, request, onWarning, silentMs }
     const response = await retryRefusals(() => sendToFirst(nodes, sending))
     if (response.body) responses.set(response.body, response)
     const warning = response.headers.get('flags-warning')
@@ -115,6 +124,8 @@ export function createApiClient(access: Access): ApiClient {
       if (retried.status !== 202) return retried
       throw await proposed(retried)
     }
+    if (method !== 'GET' && [502, 504].includes(response.status) && parseProblem(text).detail === undefined)
+      throw new RejectedError(response.status, `${client.url} answered ${response.status}. ${unknownOutcome}`, [])
     throw rejectionOf(response.status, text, client.url)
   }
 
@@ -124,7 +135,7 @@ export function createApiClient(access: Access): ApiClient {
     },
     open,
     async request(asked) {
-      const response = await open(asked)
+      const response = await open(asked, asked.timeoutMs ? AbortSignal.timeout(asked.timeoutMs) : undefined)
       return parseResponse(await response.text(), client.url)
     },
   }
@@ -152,7 +163,7 @@ function notAnAddress(text: string): CommandError {
 
 interface Sending {
   readonly path: string
-  readonly isRead: boolean
+  readonly asked: ApiRequest
   /** Creates the request. It calls `onProgress` for each part of the body that it sends. */
   request(onProgress: () => void): RequestInit
   readonly onWarning: Access['onWarning']
@@ -170,7 +181,7 @@ async function sendToFirst(nodes: string[], sending: Sending): Promise<Response>
     const isLast = index === nodes.length - 1
     try {
       const response = await send(node, sending, isLast)
-      if (response.status === 503 && !isLast && (sending.isRead || (await isRefusal(response)))) {
+      if (response.status === 503 && !isLast && (sending.asked.method === 'GET' || (await isRefusal(response)))) {
         await response.body?.cancel()
         failures.push(`${node} (status 503)`)
         continue
@@ -201,17 +212,22 @@ const repeatable = new Set([
  * another node can answer, and otherwise warns.
  */
 async function send(node: string, sending: Sending, isLast: boolean): Promise<Response> {
-  const { path, isRead, request, onWarning, silentMs } = sending
+  const { path, asked, request, onWarning, silentMs } = sending
   const message = `no response for ${silentMs / 1_000} s`
   const silence = new AbortController()
   const timer = setTimeout(() => {
-    if (isRead && !isLast) silence.abort(Object.assign(new Error(message), { code: 'NO_RESPONSE' }))
+    if (asked.method === 'GET' && !isLast) silence.abort(Object.assign(new Error(message), { code: 'NO_RESPONSE' }))
     else onWarning?.(`still waiting for ${node}: ${message}`)
   }, silentMs)
-  const { signal, ...rest } = request(() => timer.refresh())
-  const signals = [silence.signal, ...(signal ? [signal] : [])]
   try {
-    return await fetch(`${node}${path}`, { ...rest, signal: AbortSignal.any(signals) })
+    return await hedgeRequest(classifyRequest(asked), (attempt) => {
+      const { signal, headers, ...rest } = request(() => timer.refresh())
+      return fetch(`${node}${path}`, {
+        ...rest,
+        headers: { ...headers, ...attempt.headers },
+        signal: AbortSignal.any([silence.signal, signal, attempt.signal].flatMap((one) => one ?? [])),
+      })
+    })
   } finally {
     clearTimeout(timer)
   }

@@ -7,7 +7,7 @@ import type { Flag } from '../../evaluation/model/model.ts'
 import { canBeOn } from '../../evaluation/model/stop.ts'
 import type { ApiResponse } from '../../schemas/responses.ts'
 import { describeState } from '../output/flag-state.ts'
-import { type ApiClient, type ApiRequest, pathOf } from './api-client.ts'
+import { type ApiClient, type ApiRequest, pathOf, reportTimeoutMs } from './api-client.ts'
 
 /** With more environments, those with the same result share a line. */
 const linesMax = 8
@@ -94,7 +94,8 @@ function isSame(name: FlagName, later: FlagName): boolean {
 }
 
 async function readFlag(api: ApiClient, { namespace, key }: FlagName) {
-  const read = <Body>(path: string) => api.request({ method: 'GET', path, query: { namespace } }) as Promise<Body>
+  const read = <Body>(path: string) =>
+    api.request({ method: 'GET', path, query: { namespace }, timeoutMs: reportTimeoutMs }) as Promise<Body>
   const flag = await read<Flag>(pathOf('flags', key))
   // Nodes of 0.3.0 and earlier have no such route.
   const named = [defaultEnvironment, ...Object.keys(flag.environments ?? {})].map((name) => ({

@@ -1,4 +1,6 @@
 import { signal } from '@preact/signals'
+import { classifyRequest } from '../../authoring/edits/classify-request.ts'
+import { type Attempt, hedgeRequest } from '../../base/hedge-request.ts'
 import { parseJson } from '../../base/json/parse-json.ts'
 import { retryRefusals } from '../../base/retry-refusals.ts'
 import { root } from '../root.ts'
@@ -159,7 +161,6 @@ export async function send(path: string, options: AskOptions): Promise<Response>
   const url = `${nodeUrl.peek() || root}/api/v1${path}${search.size > 0 ? `?${search}` : ''}`
   const request = {
     method,
-    signal,
     credentials,
     keepalive,
     headers: {
@@ -169,8 +170,18 @@ export async function send(path: string, options: AskOptions): Promise<Response>
     },
     ...(body !== undefined && { body: typeof body === 'string' ? body : JSON.stringify(body) }),
   }
+  const fetchOnce = (attempt: Attempt) =>
+    fetch(url, {
+      ...request,
+      ...attempt,
+      headers: { ...request.headers, ...attempt.headers },
+      signal: AbortSignal.any([signal, attempt.signal].flatMap((one) => one ?? [])),
+    })
+  // Only the page's own URL can be a load balancer.
+  const isDirect = nodeUrl.peek() !== ''
+  const deliver = () => (isDirect ? fetchOnce({}) : hedgeRequest(classifyRequest({ ...request, path }), fetchOnce))
   // Pages retry their reads themselves: see `retryMsOf`.
-  const response = await (method === 'GET' ? fetch(url, request) : retryRefusals(() => fetch(url, request)))
+  const response = await (method === 'GET' ? deliver() : retryRefusals(deliver))
   if (response.ok) return response
   const problem: ProblemBody = await response.json().catch(() => ({}))
   // The response to a request with an earlier key can arrive after the login with another one.

@@ -1,5 +1,6 @@
 import type { FastifyReply, FastifyRequest, onRequestHookHandler } from 'fastify'
 import { FlagsError } from '../../base/errors.ts'
+import { nodeTime } from '../../base/node-time.ts'
 import type { Catalog } from '../../catalog/ports.ts'
 import type { Arrival } from '../../catalog/writes/arrivals.ts'
 import type { WriteApproval, WriteRequest } from '../../catalog/writes/write-options.ts'
@@ -71,6 +72,7 @@ export function queueWrites(app: App, deps: Pick<AppDeps, 'catalog' | 'node' | '
     Result,
   >(this: FastifyReply, work: WriteWork<Result>, details: BodyDetails = {}) {
     const { request } = this
+    checkDeadline(this)
     const written = await catalog.write(
       { ...describeWrite(this, details), arrival: arrivals.get(request.raw) },
       async (options) => {
@@ -87,6 +89,18 @@ export function queueWrites(app: App, deps: Pick<AppDeps, 'catalog' | 'node' | '
     if (details.kind === 'switch-off') await this.checkSwitchOffIsServed()
     return written
   })
+}
+
+/** Drops a write that its caller has given up on, for example while this process was paused. */
+function checkDeadline(reply: FastifyReply): void {
+  const deadline = reply.request.headers['flags-deadline']
+  if (deadline === undefined) return
+  if (!/^\d{1,15}$/.test(String(deadline)))
+    throw new FlagsError('MALFORMED', 'Flags-Deadline must be a Unix time in milliseconds. Nothing was changed.')
+  const lateMs = Math.ceil(nodeTime.wallMs() - Number(deadline))
+  if (lateMs <= 0) return
+  reply.header('flags-late-ms', lateMs)
+  throw new FlagsError('DEADLINE_EXCEEDED', `The write missed its deadline by ${lateMs} ms. Nothing was changed.`)
 }
 
 /** Throws MALFORMED. */

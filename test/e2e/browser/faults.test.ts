@@ -32,6 +32,20 @@ test('a tab continues at another node when its node stops, with its unsaved chan
   }
 })
 
+test('the kill switch works even if its first request gets no answer', async () => {
+  await mesh.call(0, 'POST', '/flags', { key: 'stuck', enabled: true })
+  const page = await mesh.open(0, '/ui/flags/stuck')
+  let patches = 0
+  await page.route('**/api/v1/flags/stuck?*', (route) =>
+    route.request().method() === 'PATCH' && patches++ === 0 ? undefined : route.continue(),
+  )
+  await page.getByRole('button', { name: 'Kill switch' }).click()
+  await page.getByRole('button', { name: 'Turn off', exact: true }).click()
+  await page.getByText('In effect on 3 of 3 nodes').waitFor()
+  expect(patches).toBeGreaterThan(1)
+  expect(await mesh.call(1, 'GET', '/flags/stuck')).toMatchObject({ enabled: false })
+})
+
 test('a tab continues at another node when its node freezes or loses power', async () => {
   const page = await mesh.open(0, '/ui/mesh')
   await page.clock.install()

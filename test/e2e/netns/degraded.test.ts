@@ -1,7 +1,8 @@
 import { expect, test } from 'vitest'
 import { runScenario } from '../../../scripts/chaos/degraded/run.ts'
-import { Service } from '../../../scripts/chaos/degraded/service.ts'
+import { adminKey, Service } from '../../../scripts/chaos/degraded/service.ts'
 import { send } from '../../../scripts/chaos/degraded/traffic.ts'
+import { runMain } from '../../support/cluster/node-process.ts'
 
 const slowly = { timeout: 120_000 }
 
@@ -51,4 +52,20 @@ test('switch-offs at the start of a partition reach the nodes that keep serving'
   const responses = await Promise.all(paths.map((path) => send(service.url, 'PATCH', path, { enabled: false })))
   expect(responses.map(({ status }) => status)).toEqual([200, 200, 200])
   for (const path of paths) expect((await send(service.node(0).url, 'GET', path)).body.enabled).toBe(false)
+})
+
+test('the kill switch and the dashboard get past a hung node behind nginx', async () => {
+  await using service = new Service()
+  await service.start('nginx')
+  const keys = ['a', 'b', 'c']
+  for (const key of keys) await send(service.url, 'PUT', `/flags/${key}`, { enabled: true })
+  process.kill(service.node(2).pid, 'SIGSTOP')
+  const env = { FLAGS_URL: service.url, FLAGS_API_KEY: adminKey }
+  for (const key of keys) {
+    // This also shifts the round robin. nginx's default timeout is a minute.
+    await fetch(`${service.url}/ui/flags`, { signal: AbortSignal.timeout(45_000) })
+    const { err } = await runMain(['off', key, '--hold', '--wait', '--timeout', '1s'], env)
+    expect(err).toContain('The change is stored, but some nodes or clients did not confirm it')
+    expect((await send(service.node(0).url, 'GET', `/flags/${key}`)).body.enabled).toBe(false)
+  }
 })

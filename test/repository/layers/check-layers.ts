@@ -71,7 +71,12 @@ const toleratedIn: Readonly<Record<string, readonly string[]>> = {
   features: ['Date.parse'],
 }
 /** The only files below the adapters that use time. Pure modules and the catalog cannot import them. */
-const clockFiles = new Set(['base/node-time.ts', 'base/pauses/yield-every.ts', 'base/retry-refusals.ts'])
+const clockFiles = new Set([
+  'base/hedge-request.ts',
+  'base/node-time.ts',
+  'base/pauses/yield-every.ts',
+  'base/retry-refusals.ts',
+])
 /** The page also uses the types of the responses, which do not exist at run time. */
 const typesOnly: Readonly<Record<string, string>> = { dashboard: 'schemas' }
 /** Modules that ship without the server, and the modules that they can use. */

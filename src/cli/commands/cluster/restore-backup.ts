@@ -71,10 +71,10 @@ async function upload(api: ApiClient, terminal: Terminal, body: Uint8Array, clon
       // A restore is idempotent, so even an unconfirmed one is safe to retry.
       const isTemporary = error.code ? ['NOT_READY', 'WRITE_UNCONFIRMED'].includes(error.code) : error.status > 501
       if (!isTemporary) throw error
-      const hint = error.code
-        ? ''
-        : ' Check that all seeds are running. If one is lost, restart the other nodes with --new-mesh.'
-      terminal.err(`Retrying: ${error.detail}${hint}\n`)
+      const problem = error.code
+        ? error.detail
+        : `${api.url} answered ${error.status}. Check that all seeds are running. If one is lost, restart the other nodes with --new-mesh.`
+      terminal.err(`Retrying: ${problem}\n`)
     }
   }
 }
