@@ -84,6 +84,7 @@ function describePlan({ environments, namespaces }: Report): string {
     if (!created) return `  ${name}: already declared`
     return `  ${name}: new${flags > 0 ? `; separate on/off state for ${counted(flags, 'flag')} (${on} on)` : ''}`
   })
-  const effect = 'No evaluation changes. Scripts that change flags without naming an environment will fail.'
+  const effect =
+    'Users keep getting the same values. Scripts that change flags without naming an environment will fail.'
   return `${[`Plan for ${counted(namespaces.length, 'namespace')} and all future ones:`, ...lines, effect].join('\n')}\n`
 }

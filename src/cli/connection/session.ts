@@ -59,7 +59,7 @@ const scopeHelp = {
 export function addConnectionOptions(command: Command, ...scope: readonly (keyof typeof scopeHelp)[]): Command {
   for (const [flags, description] of scope.map((name) => scopeHelp[name])) command.option(flags, description)
   return command
-    .option('--url <urls>', 'URLs of nodes')
+    .option('--url <urls>', 'load balancer or node URLs')
     .option('--profile <name>', 'a profile saved by flags-mesh login')
     .addOption(new Option('-o, --output <form>', 'output format').choices(['table', 'json', 'yaml']))
     .option('--json', 'same as --output json')

@@ -9,7 +9,9 @@ import type { AlgorithmList } from './routes.ts'
 export function addDefaultAlgorithmCommand(program: Command, start: Start): void {
   const command = program
     .command('default-algorithm')
-    .description('set the bucketing algorithm for new rollouts to suit third-party SDKs, or list the current settings')
+    .description(
+      'set the bucketing algorithm for new rollouts to suit third-party SDKs (admins only), or list the current settings',
+    )
     .addArgument(new Argument('[algorithm]', 'the server whose SDKs you use').choices(defaultAlgorithms))
     .addOption(reasonOption())
   addConnectionOptions(command, 'namespace').action(

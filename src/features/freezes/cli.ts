@@ -34,7 +34,7 @@ export function addFreezeCommand(program: Command, start: Start): void {
       const target = { path: pathOf('freezes', environment), query: { namespace, reason } }
       if (remove) {
         await api.request({ method: 'DELETE', ...target })
-        return print({ removed: environment }, () => `${environment} accepts changes.\n`)
+        return print({ removed: environment }, () => `Removed the freeze on ${environment}.\n`)
       }
       if (until === undefined) throw new UsageError('Set --until, or --remove.')
       const made = (await api.request({ method: 'PUT', ...target, body: JSON.stringify({ from, until }) })) as Freeze

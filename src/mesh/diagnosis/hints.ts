@@ -105,7 +105,7 @@ function unreachableHint({ url, failure }: Unreachable): string {
   if (failure.startsWith('status '))
     return `${problem}: check that --advertise and the port lead to that node, that a proxy passes POST /mesh/bulk, and that both nodes have the same --mesh-key`
   if (failure.startsWith('connected'))
-    return `${problem}: if ${url}/health/live answers immediately, the network loses large packets, so lower the MTU of the interface to that of the VPN or tunnel; otherwise the node is overloaded`
+    return `${problem}: the node may be hung or overloaded; if ${url}/health/live answers immediately, the network is dropping large packets, so lower the MTU to match your VPN or tunnel`
   return `${problem}: allow TCP to this address and port, and check --advertise of that node`
 }
 

@@ -151,7 +151,7 @@ test('a write that ends a release has a warning in its dry run and in its respon
   const { run, post } = await company()
   await run(release)
   const flags = [{ key: 'pay', environments: { production: { enabled: true } } }]
-  const message = 'has a running release, which loses its remaining steps and its guards'
+  const message = 'has a running release, and this change cancels its remaining steps and its guards'
   for (const query of ['?dryRun=true', ''])
     expect((await post(`/import${query}`, { flags })).warnings).toContainEqual(expect.objectContaining({ message }))
 })

@@ -65,6 +65,13 @@ async function upload(api: ApiClient, terminal: Terminal, body: Uint8Array, clon
       return (await response.finally(stop)) as RestoreReport
     } catch (error) {
       if (!(error instanceof RejectedError) || performance.now() > deadlineMs) throw error
+      if (error.status === 401)
+        throw new RejectedError(
+          401,
+          'The API key was rejected. An empty cluster only knows the admin key from its settings, so set FLAGS_API_KEY to that.',
+          [],
+          error.code,
+        )
       // Errors without a code come from a proxy.
       if (error.status === 413 && !error.code)
         throw new RejectedError(413, `A proxy rejected the upload. Raise its body limit to ${body.length} bytes.`, [])

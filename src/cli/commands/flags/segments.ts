@@ -91,7 +91,7 @@ function addSetCommand(command: Command, start: Start): void {
     .description("set a segment's users by ID or by condition, or delete the segment")
     .option('--users <file>', 'replace the users with those in a file, one per line (- for stdin)')
     .option('--column <name>', 'with --users: the table column to read, such as user_id')
-    .option('--by <attribute>', 'with --users: the lines are values of this attribute, such as tenant')
+    .option('--by <attribute>', 'with --users: match on this attribute, such as tenant, instead of the user ID')
     .option('--if <conditions...>', 'include the users that match, such as "country in DE,AT"; all must match')
     .option('--add <users...>', 'add users')
     .option('--remove <users...>', 'remove users')

@@ -147,7 +147,7 @@ function silenceOf(event: Received['events'][number]): string | undefined {
     return `The event "${name}" arrives without a value, so its total is 0. Report the amount as "value".`
   if (hasSubjects) return undefined
   if (arrives)
-    return `The event "${name}" is arriving, but not for users who evaluated the flag. Report it with the same context.`
+    return `The event "${name}" is arriving, but not for users who evaluated the flag. Events from before a restarted release or experiment do not count. If these are new, report them with the same context.`
   return `No application reported the event "${name}" yet.${similar ? ` Is it "${similar}", which arrives?` : ''}`
 }
 

@@ -21,7 +21,7 @@ export function withGuardOptions(command: Command): Command {
   return command
     .option(
       '--worse-by <percent>',
-      'how much worse the event rate may get, such as 20% (default: none)',
+      'how much worse the event rate may get, such as 20% (default: no worse at all)',
       parseTolerance,
     )
     .addOption(

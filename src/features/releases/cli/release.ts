@@ -67,16 +67,16 @@ If there are several environments, -e is required. Run flags-mesh rollouts to ch
 export function addReleaseCommand(program: Command, start: Start): void {
   const release = program
     .command('release')
-    .description('start a guarded rollout: release a flag in steps, and stop it if errors increase')
+    .description('release a flag in steps, and stop if errors increase (a guarded rollout)')
     .argument('<key>', 'flag key')
     .option(
       '--steps <percentages...>',
-      'the first applies immediately (default: 5 25 50 100, starting at the current percentage)',
+      'percentage of users at each step; the first applies immediately (default: 5 25 50 100, starting at the current percentage)',
     )
     .option('--every <time>', 'time between steps, at least 1m, such as 30m or 1d (default: 1h)', parseInterval)
     .option(
       '--min-users <number>',
-      'also hold each step until this many users have had the feature during it (default: 0)',
+      'stay at each step until it has served the feature to this many users (default: 0)',
       parseCount,
     )
     .option(
@@ -89,7 +89,7 @@ export function addReleaseCommand(program: Command, start: Start): void {
     .option('--variation <name>', 'the variation to release (default: on, or the only new one)')
     .option('--by <attribute>', 'split by this attribute, such as company (default: by user)')
     .addOption(new Option('--algorithm <name>', 'bucketing algorithm, for third-party SDKs').choices(rolloutAlgorithms))
-    .option('--resume', 'continue after a pause or off --hold, with the same steps and interval')
+    .option('--resume', 'continue a paused release, or restart a stopped one from its first step')
     .addOption(new Option('--next', 'take the next step of a running release now').conflicts(planOptions))
     .option('--dry-run', 'show the plan without starting it')
     .option('--yes', 'skip the confirmation')

@@ -36,7 +36,7 @@ export function addRolloutsCommand(program: Command, start: Start): void {
   const rollouts = program
     .command('rollouts')
     .alias('releases')
-    .description("show each release's percentage, next step and guards, stopped releases first")
+    .description('list rollouts and releases with their percentage, next step and guards')
   addConnectionOptions(rollouts, 'namespace', 'environments').action(
     start(async (session) => {
       const { api, namespace, environment, print } = session

@@ -18,7 +18,11 @@ export function endedWarnings(before: FlagDefinition, after: FlagDefinition, now
     const lost = lostParts(before, after, name, nowMs)
     if (lost.length === 0) return []
     const path = name === defaultEnvironment ? 'fallthrough' : `${joinPath('environments', name)}.fallthrough`
-    return { code: 'RELEASE_ENDED', path, message: `has a running release, which loses ${lost.join(' and ')}` }
+    return {
+      code: 'RELEASE_ENDED',
+      path,
+      message: `has a running release, and this change cancels ${lost.join(' and ')}`,
+    }
   })
 }
 

@@ -41,7 +41,9 @@ export function warnOfExport(reply: FastifyReply, { namespace, at, newer, node, 
     ...(at !== undefined && at > nodeTime.wallMs()
       ? ['the time is in the future, so the export has the current flags']
       : []),
-    ...(newer.length > 0 ? [`mode=replace keeps the flags of ${listOf(newer)}, which had none at this time`] : []),
+    ...(newer.length > 0
+      ? [`mode=replace keeps the flags of ${listOf(newer)}, because there were no flags there at that time`]
+      : []),
   ]
   addWarning(reply, ...warnings)
 }

@@ -38,7 +38,7 @@ export function initRoute(app: App, { catalog, node }: Pick<RouteServices, 'cata
       operation: {
         tag: 'Flags',
         summary:
-          'Declare environments for all present and future namespaces. No evaluation changes. From then on, a change of a switch, rule or percentage must name an existing environment',
+          'Declare environments for all present and future namespaces. Users keep getting the same values. From then on, a change of a switch, rule or percentage must name an existing environment',
         example: { environments: ['staging', 'production'] },
         errorResponses: invalid,
         responses: { 200: () => initReport },
