@@ -8,7 +8,7 @@ export interface Travel {
   readonly namespace: string
   /** Identifies the write, to undo it. */
   readonly version: string
-  /** Milliseconds until the write was on disk, by the address of the node. `here` is the connected one. */
+  /** Milliseconds until the write was on disk, by the address of the node. `here` is the one that accepted it. */
   readonly tookMs: Readonly<Record<string, number>>
   /** Set if the write turned the flag on or off with one click. */
   readonly switched?: { readonly environment: string; readonly enabled: boolean }
@@ -20,23 +20,24 @@ export interface Travel {
 
 /** Returns the milliseconds until a node had the write on disk, or undefined if it is not confirmed. */
 export function timeOf({ tookMs }: Travel, { id, address }: Member): number | undefined {
-  return id === mesh.value?.self.id ? tookMs.here : tookMs[address]
+  return tookMs[address] ?? (id === mesh.value?.self.id ? tookMs.here : undefined)
 }
 
 /**
- * True if a node confirmed the write after the request ended. It then has the same root, which includes only data on
- * disk.
+ * Behind a load balancer, any node may have described the cluster, even one that lacks the write. Late arrivals are
+ * therefore only certain once all live nodes have the same root, which includes only data on disk.
  */
-function hadItLater(travel: Travel, member: Member): boolean {
+function countSaved(travel: Travel): number {
   const seen = mesh.value
-  return timeOf(travel, member) === undefined && seen !== travel.seen && member.root === seen?.ruleset.root
+  const live = members.value.filter((member) => standingOf(member) !== 'dead')
+  const areInSync = seen !== travel.seen && live.every(({ root }) => root === seen?.ruleset.root)
+  return Math.max(Object.keys(travel.tookMs).length, areInSync ? live.length : 0)
 }
 
 /** Describes how many nodes have saved the last write, and which nodes are down. */
 export function arrivalText(travel: Travel): string {
   const times = Object.values(travel.tookMs)
-  const late = members.value.filter((member) => hadItLater(travel, member)).length
-  const saved = times.length + late
+  const saved = countSaved(travel)
   const isMissing = (member: Member) => standingOf(member) === 'dead' && timeOf(travel, member) === undefined
   const down = members.value.filter(isMissing).map(({ name }) => name)
   if (down.length > 0) {
@@ -44,5 +45,5 @@ export function arrivalText(travel: Travel): string {
     return `${texts.arrived.some(saved, of)}. ${texts.arrived.down(down)}`
   }
   if (saved < travel.of) return texts.arrived.some(saved, travel.of)
-  return late > 0 ? texts.arrived.late(travel.of) : texts.arrived.all(travel.of, Math.max(...times))
+  return saved > times.length ? texts.arrived.late(travel.of) : texts.arrived.all(travel.of, Math.max(...times))
 }
