@@ -34,6 +34,7 @@ export const whoAmI = z.object({
   namespaces: z
     .array(z.string())
     .describe('The namespaces that the key can access. For an unrestricted key, all that contain flags or segments'),
+  impliedNamespace: z.string().optional().describe('The namespace of requests that do not name one'),
   environments: z
     .array(z.string())
     .optional()

@@ -102,7 +102,7 @@ test('history names the node, and a restored flag', async () => {
   for (const line of ['create pay', 'delete pay', 'restore pay']) await run(line)
   const [{ node: id }] = JSON.parse((await run('history pay --json')).out).versions
   const send = fetch
-  vi.stubGlobal('fetch', (target: string, init: RequestInit) =>
+  vi.stubGlobal('fetch', async (target: string, init: RequestInit) =>
     String(target).startsWith(`${url}/api/v1/mesh`)
       ? Response.json({ members: [{ id, name: 'flags-1' }] })
       : send(target, init),

@@ -50,7 +50,7 @@ const scopeHelp = {
   namespace: ['-n, --namespace <name>', 'namespace (default: default)'],
   namespaces: ['-n, --namespace <name>', 'namespace (default: all)'],
   mesh: ['-n, --namespace <name>', 'namespace (default: all; without init: default)'],
-  environment: ['-e, --environment <name>', 'environment (default: default; after init, changes need one)'],
+  environment: ['-e, --environment <name>', 'environment, required for changes after init (default: default)'],
   readEnvironment: ['-e, --environment <name>', 'environment (default: default)'],
   environments: ['-e, --environment <name>', 'environment (default: all)'],
 } as const

@@ -156,7 +156,7 @@ test('commands do not take a failed request for the absence of stops', async () 
   const { live, flag } = await company()
   for (const line of ['release pay --guard error', 'off pay --hold']) await live(line)
   const [stopped, send] = [await flag('pay'), fetch]
-  vi.stubGlobal('fetch', (target: string, init: RequestInit) =>
+  vi.stubGlobal('fetch', async (target: string, init: RequestInit) =>
     String(target).includes('/stops')
       ? Response.json({ detail: 'The node is busy.' }, { status: 503 })
       : send(target, init),
@@ -228,3 +228,23 @@ test('a release in a protected environment becomes a proposal', async () => {
   expect(out).toMatch(/^Plan for pay in production:\n +after the approval +On for 5%\n.*On for 25%$/m)
   expect(out).toContain('2 approvals, one more because an API key has proposed it')
 })
+
+test.each(['release pay --next', 'rollout pay 50', 'rollout pay 100', 'set pay fallthrough={"variation":"on"}'])(
+  'a team resumes its own plan after "%s", the kill switch and an undo',
+  async (mistake) => {
+    const { run, env } = await createNodeToAsk()
+    await run('init', 'production')
+    const key = await run('keys', 'create', 'team', '--role', 'write', '-n', 'shop')
+    Object.assign(env, { FLAGS_API_KEY: key.out.trim() })
+    const live = (line: string) => run(...line.split(' '), '-e', 'production')
+    await run('create', 'pay')
+    await live('release pay --steps 1 2 10 --every 1d --min-users 1000 --guard error')
+    expect(await live(mistake)).toMatchObject({ code: 0 })
+    const { version } = JSON.parse((await run('get', 'pay', '--json')).out)
+    await live('off pay --hold')
+    expect(await run('undo', version)).toMatchObject({ code: 0 })
+    expect((await live('release pay --resume')).err).toMatch(
+      /On for 1%\n.*On for 2%, after .* 1,000 users\n.*On for 10%/,
+    )
+  },
+)

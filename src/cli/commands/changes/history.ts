@@ -6,6 +6,7 @@ import type { ApiResponse } from '../../../schemas/responses.ts'
 import { RejectedError } from '../../command-error.ts'
 import { pathOf } from '../../connection/api-client.ts'
 import { readNodeNames } from '../../connection/read-node-names.ts'
+import { resolveNamespace } from '../../connection/resolve-namespace.ts'
 import { addConnectionOptions, reasonOption, type Session, type Start } from '../../connection/session.ts'
 import { entryDetails } from '../../output/entry-details.ts'
 import { remarksOf } from '../../output/remarks.ts'
@@ -63,7 +64,11 @@ async function historyOf(session: Session, key: string, before?: string) {
   const path = pathOf('flags', key, 'history')
   const answer = (await api.request({ method: 'GET', path, query: { namespace } })) as ApiResponse<'history'>
   const versions = answer.versions.filter(({ at }) => before === undefined || at < before)
-  const query = { namespace: namespace ?? 'default', key, limit: String(Math.min(answer.versions.length, entriesMax)) }
+  const query = {
+    namespace: await resolveNamespace(session),
+    key,
+    limit: String(Math.min(answer.versions.length, entriesMax)),
+  }
   const log = (await api.request({ method: 'GET', path: '/audit', query })) as ApiResponse<'audit'>
   const nameOf = await readNodeNames(session)
   const rows = versions.map((one) => {

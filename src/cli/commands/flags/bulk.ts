@@ -8,6 +8,7 @@ import type { Flag } from '../../../evaluation/model/model.ts'
 import { CommandError, RejectedError } from '../../command-error.ts'
 import { pathOf } from '../../connection/api-client.ts'
 import { readPages } from '../../connection/read-pages.ts'
+import { resolveNamespace } from '../../connection/resolve-namespace.ts'
 import { addConnectionOptions, reasonOption, type Session, type Start } from '../../connection/session.ts'
 import { describeReport, needsApproval } from '../../output/import-report.ts'
 import { warningLines, warningsOf } from '../../output/warnings-of.ts'
@@ -59,7 +60,7 @@ export function addBulkCommands(program: Command, start: Start): void {
     .addOption(reasonOption())
   addConnectionOptions(restore, 'namespace').action(
     start(async (session, key: string, { reason }: Reasoned) => {
-      const query = { namespace: session.namespace ?? 'default', key, limit: '1' }
+      const query = { namespace: await resolveNamespace(session), key, limit: '1' }
       const found = await session.api.request({ method: 'GET', path: '/audit', query })
       const [last] = (found as { entries: readonly { version: string; kind: string; after: unknown }[] }).entries
       if (last?.kind !== 'flag' || last.after !== null)

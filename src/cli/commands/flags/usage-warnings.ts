@@ -1,6 +1,7 @@
 import { counted, listed } from '../../../authoring/description/words.ts'
 import { pathOf } from '../../connection/api-client.ts'
 import { readOptional } from '../../connection/read-optional.ts'
+import { resolveNamespace } from '../../connection/resolve-namespace.ts'
 import type { Session } from '../../connection/session.ts'
 
 interface Usage {
@@ -35,7 +36,7 @@ export async function usageWarnings(session: Session, keys: readonly string[]): 
 }
 
 async function usedKeys(session: Session, keys: readonly string[]): Promise<readonly string[]> {
-  const { namespace = 'default' } = session
+  const namespace = await resolveNamespace(session)
   type Day = { readonly flags: readonly { readonly key: string; readonly evaluations: number }[] }
   const { flags = [] } = (await readOptional<Day>(session, 'which flags are in use', '/usage', { namespace })) ?? {}
   return flags.filter(({ key, evaluations }) => evaluations > 0 && keys.includes(key)).map(({ key }) => key)

@@ -61,7 +61,7 @@ Example:
   $ flags-mesh release checkout --steps 5 25 50 100 --every 1h --min-users 100 --min-events 1 --guard error -e production
 
 A guard needs events: your service calls track('error', user) for each user who has an error, with or without the feature.
-If there are several environments, -e is required. Run flags-mesh rollouts to check its progress.`
+If there are several environments, -e is required. Run flags-mesh rollouts to follow the release.`
 
 /** `release KEY`: turns a flag on, schedules its steps and adds its guards, in one write. */
 export function addReleaseCommand(program: Command, start: Start): void {
@@ -81,12 +81,12 @@ export function addReleaseCommand(program: Command, start: Start): void {
     )
     .option(
       '--min-events <number>',
-      'steps wait until each guard has counted its event for this many users, with or without the feature (default: 0)',
+      'wait until this many users have triggered each guard event, to prove that the guard works (default: 0)',
       parseCount,
     )
-    .option('--guard <events...>', 'stop if users with the new variation have one of these events more often')
+    .option('--guard <events...>', 'events to watch; stop if they are more common with the feature than without it')
   withGuardOptions(release)
-    .option('--variation <name>', 'the variation to release (default: on, or the only new one)')
+    .option('--variation <name>', 'the variation to release (default: on, or the only one that is not being served)')
     .option('--by <attribute>', 'split by this attribute, such as company (default: by user)')
     .addOption(new Option('--algorithm <name>', 'bucketing algorithm, for third-party SDKs').choices(rolloutAlgorithms))
     .option('--resume', 'continue a paused release, or restart a stopped one from its first step')
@@ -113,7 +113,7 @@ async function runRelease(session: Session, named: string, options: ReleaseOptio
   if (options.next) return takeNextStep(session, { flag, environment }, options)
   const guards = [...new Set(events.flatMap(parseList))].map((event) => guardOf(event, options))
   const log = options.resume
-    ? [{ kind: 'flag', at: flag.updatedAt, after: flag }, ...(await readLog(session, key))]
+    ? [{ kind: 'flag', at: flag.updatedAt, after: flag }, ...(await readLog(session, flag))]
     : []
   const split = { bucketBy, algorithm }
   const request = {
@@ -196,7 +196,7 @@ async function describePlan(session: Session, place: RolloutPlace, patch: object
   return Array.from(plans, ([lines, equal]) => formatPlan(flag.key, listed(equal), JSON.parse(lines))).join('')
 }
 
-async function readLog({ api, namespace = 'default' }: Session, key: string): Promise<readonly LoggedFlag[]> {
+async function readLog({ api }: Session, { namespace, key }: Flag): Promise<readonly LoggedFlag[]> {
   const query = { namespace, key, limit: String(paceEntries) }
   return (await readAvailable<ApiResponse<'audit'>>(api, '/audit', query))?.entries ?? []
 }
