@@ -21,9 +21,9 @@ export class Arrivals {
   #last: StopChange = { registerKeys: [], arrivalNumber: 0 }
   #count = 0
 
-  add(): Arrival {
+  add(missedStops?: Iterable<string>): Arrival {
     const number = ++this.#count
-    const laterStops = new Set<string>()
+    const laterStops = new Set(missedStops)
     let seen = this.#last
     return {
       number,

@@ -2,6 +2,7 @@ import { type ErrorCode, FlagsError } from '../../base/errors.ts'
 import type { ReplicaEvent } from '../../replica/ports.ts'
 import { type Arrival, Arrivals } from './arrivals.ts'
 import type { DurableWrites } from './durable-writes.ts'
+import { MissedStops } from './missed-stops.ts'
 import type { WritePolicies } from './policies.ts'
 import { Replanner } from './replanner.ts'
 import type { ServingPeers } from './serving-peers.ts'
@@ -38,6 +39,7 @@ export interface WriteQueueDeps extends WriteFenceDeps {
  * 3. The node keeps its turn until the peers serve the write, so the next writer at any node sees it.
  */
 export class WriteQueue {
+  readonly missedStops: MissedStops
   readonly #deps: WriteQueueDeps
   readonly #arrivals = new Arrivals()
   readonly #replanner = new Replanner()
@@ -48,11 +50,12 @@ export class WriteQueue {
 
   constructor(deps: WriteQueueDeps) {
     this.#deps = deps
+    this.missedStops = new MissedStops(deps.collection, deps.now)
   }
 
   /** Marks the start of a write that has work to do before it joins the queue, such as receiving a large body. */
   arrive(): Arrival {
-    return this.#arrivals.add()
+    return this.#arrivals.add(this.missedStops.list())
   }
 
   /** Resolves with the result of `work` once the peers have its changes, as far as `request.ack` asks for that. */
@@ -95,6 +98,7 @@ export class WriteQueue {
   onEvent(event: ReplicaEvent): void {
     this.#deps.turns.onEvent(event)
     if (event.type !== 'changed' || event.local) return
+    this.missedStops.onPeerChange(event.keys)
     this.#arrivals.onWrite(event.keys)
     this.#replanner.onPeerChange(event.keys)
     for (const fence of this.#fences) fence.onPeerChange(event.keys)

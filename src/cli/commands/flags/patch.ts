@@ -1,9 +1,13 @@
 import { type Command, Option } from 'commander'
+import type { Warning } from '../../../authoring/warnings/warnings.ts'
 import { parseList } from '../../../base/text/list-text.ts'
 import { UsageError } from '../../../config/option-parser.ts'
+import { defaultEnvironment } from '../../../evaluation/model/effective-settings.ts'
 import type { Flag, FlagType } from '../../../evaluation/model/model.ts'
 import { definitionRegisterSchema } from '../../../evaluation/model/schema.ts'
+import { joinPath } from '../../../evaluation/model/values/well-formed.ts'
 import { defaultTimeoutMs, parseTimeout, printReceipt } from '../../await-receipt.ts'
+import { CommandError } from '../../command-error.ts'
 import { pathOf } from '../../connection/api-client.ts'
 import { editFlags } from '../../connection/edit-flags.ts'
 import { addConnectionOptions, reasonOption, type Session, type Start } from '../../connection/session.ts'
@@ -119,11 +123,27 @@ export async function patch(session: Session, patches: ReadonlyMap<string, objec
   const response = await (patches.size > 1
     ? change(session, Object.fromEntries(patches), { environment, reason, hold })
     : session.api.request({ method: 'PATCH', path, query, body: JSON.stringify(only) }))
+  if (edit.switched?.enabled && !at && staysOff(response, environment)) {
+    await session.print(response, () => warningsOf(response, environment))
+    const which = patches.size > 1 ? 'Some of these flags are' : `${key} is`
+    throw new CommandError(
+      `${which} still off, because a concurrent switch-off won. To override it, run this command again.`,
+    )
+  }
   const text = `${message}${placeOf(environment)}${timeOf(at)}.${details}\n${warningsOf(response, environment)}`
   if (!edit.wait) return session.print(response, () => text)
   const { switched = { enabled: undefined, isPartial: false }, timeout: timeoutMs = 0 } = edit
   session.terminal.err(text)
   await printReceipt(session, response, { keys: [...patches.keys()], environment, ...switched, sinceMs, timeoutMs })
+}
+
+function staysOff(response: unknown, environment = defaultEnvironment): boolean {
+  const { warnings = [] } = response as { readonly warnings?: readonly Warning[] }
+  const isHere = (path: string) =>
+    environment === defaultEnvironment
+      ? !path.includes('environments')
+      : path.includes(`${joinPath('environments', environment)}.`)
+  return warnings.some(({ code, path }) => code === 'STOP_HOLDS' && path.endsWith('enabled') && isHere(path))
 }
 
 /** True if a patch contains only properties without values for single environments, such as `owner`. */

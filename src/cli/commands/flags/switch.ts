@@ -1,11 +1,13 @@
 import { type Command, Option } from 'commander'
+import { peerWaitMs } from '../../../base/limits.ts'
 import { isOnAt } from '../../../evaluation/compile/time/schedule.ts'
 import { defaultEnvironment, environmentsWith, settingsIn } from '../../../evaluation/model/effective-settings.ts'
 import type { Flag, SwitchStep } from '../../../evaluation/model/model.ts'
 import { stopText } from '../../../evaluation/model/stop.ts'
+import { CommandError } from '../../command-error.ts'
 import { editFlags } from '../../connection/edit-flags.ts'
 import { followRenames } from '../../connection/follow-renames.ts'
-import { readHeldStops } from '../../connection/read-stops.ts'
+import { readHeldStops, stopSentence } from '../../connection/read-stops.ts'
 import {
   addConnectionOptions,
   formerYesOption,
@@ -22,6 +24,12 @@ interface SwitchOptions extends EditOptions {
   readonly hold?: boolean
 }
 
+const offExample = `
+Example:
+  $ flags-mesh off checkout -e production --hold --wait --reason 'payments time out'
+
+With --wait, the exit code is 1 if a node or client has not confirmed the change by the timeout.`
+
 /** `on` and `off`, which change one flag or several in one write. */
 export function addSwitchCommands(program: Command, start: Start): void {
   for (const [name, enabled] of [['on', true] as const, ['off', false] as const]) {
@@ -31,22 +39,23 @@ export function addSwitchCommands(program: Command, start: Start): void {
       `turn flags ${name}${enabled ? '' : ', so that all users get their off variation'}`,
     )
       .argument('<keys...>', 'flag keys')
-      .addOption(formerYesOption())
       .option('--at <time>', `turn them ${name} at this time, such as 2027-01-31T10:00:00Z or +2h`, parseLater)
     const hold = 'kill switch: also stop rollouts, and keep the flags off through apply, imports, rollbacks and undo'
-    if (!enabled) command.addOption(new Option('--hold', hold).conflicts('at'))
+    if (!enabled) command.addOption(new Option('--hold', hold).conflicts('at')).addHelpText('after', offExample)
+    command.addOption(formerYesOption())
     addConnectionOptions(command, 'namespace', 'environment').action(
       start(async (session, named: readonly string[], options: SwitchOptions) => {
         const { at } = options
+        const change = { ...options, enabled, startedMs: Date.now() }
         if (at === undefined) {
           const { keys, flags } = await followRenames(session, named)
           // A node keeps the schedule of a flag that is already on, unless the patch removes it.
           const settings = enabled ? { enabled, switchSchedule: null } : { enabled }
-          return writeSwitches(session, flags, new Map(keys.map((key) => [key, settings])), { ...options, enabled })
+          return writeSwitches(session, flags, new Map(keys.map((key) => [key, settings])), change)
         }
         await editFlags(session, named, (flags, conditional) => {
           const patches = flags.map((flag) => [flag.key, withStep(flag, session.environment, { at, enabled })] as const)
-          return writeSwitches(conditional, flags, new Map(patches), { ...options, enabled })
+          return writeSwitches(conditional, flags, new Map(patches), change)
         })
       }),
     )
@@ -57,27 +66,33 @@ async function writeSwitches(
   session: Session,
   flags: readonly Flag[],
   patches: ReadonlyMap<string, object>,
-  { enabled, ...options }: SwitchOptions & { readonly enabled: boolean },
+  { enabled, startedMs, ...options }: SwitchOptions & { readonly enabled: boolean; readonly startedMs: number },
 ): Promise<void> {
   const { environment } = session
   const isPartial = isDefault(environment) && flags.some((flag) => differsSomewhere(flag, enabled))
   const state = `${enabled ? 'on' : 'off'}${isPartial ? ` in ${defaultEnvironment}` : ''}`
   const message = `${[...patches.keys()].join(', ')} ${patches.size > 1 ? 'are' : 'is'} ${state}`
   const ended = options.at === undefined ? endedSchedules(flags, environment) : ''
-  const stops = enabled && options.at === undefined ? await endedStopsText(session, flags) : ''
+  const stops = enabled && options.at === undefined ? await checkEndedStops(session, flags, startedMs) : ''
   const details = `${ended}${options.hold ? holdText : stops}`
   await patch(session, patches, { ...options, environment, message, details, switched: { enabled, isPartial } })
 }
 
 const holdText = ' To turn it back on, use flags-mesh on, release --resume or apply --turn-on.'
 
-/** Names the emergencies that `on` ends. */
-async function endedStopsText(session: Session, flags: readonly Flag[]): Promise<string> {
+/** Describes the kill switches that `on` ends. Throws CommandError if one was pulled while the command was stuck. */
+async function checkEndedStops(session: Session, flags: readonly Flag[], startedMs: number): Promise<string> {
   const environment = session.environment ?? defaultEnvironment
   const stops = await readHeldStops({ ...session, environment })
+  // Clocks differ, so only compare them after a real delay.
+  const wasStuckAt = (atMs: number) => Date.now() - startedMs >= peerWaitMs && startedMs < atMs && atMs < Date.now()
   const texts = flags.map((flag) => {
     const stop = stops.find(({ key }) => key === flag.key)
     if (!stop) return ''
+    if (wasStuckAt(Date.parse(stop.at)))
+      throw new CommandError(
+        `${stopSentence(stop)} That happened after this command started, so nothing was changed. To override it, run the command again.`,
+      )
     return ` It had been stopped: ${stopText(stop, utcTime(stop.at))}.`
   })
   return texts.join('')

@@ -1,0 +1,53 @@
+import type { Now } from '../../base/clock.ts'
+import { peerWaitMs } from '../../base/limits.ts'
+import { wallMsOf } from '../../base/register.ts'
+import { isStopKey } from '../../base/register-keys.ts'
+import type { Collection } from '../../replica/ports.ts'
+
+/** A node that wakes up has read the requests waiting in its sockets within this many ticks. */
+const backlogTicks = 3
+
+/**
+ * Tracks the stops that peers made while this process was paused. When it wakes up, it may read them before requests
+ * that were sent earlier, which must not be able to end them.
+ */
+export class MissedStops {
+  readonly #collection: Pick<Collection, 'get'>
+  readonly #now: () => Now
+  #ranMs: number | undefined
+  #waking: { readonly wallMs: number; readonly stops: Set<string>; ticksLeft: number } | undefined
+
+  constructor(collection: Pick<Collection, 'get'>, now: () => Now) {
+    this.#collection = collection
+    this.#now = now
+  }
+
+  /** Call it about twice a second. */
+  tick(): void {
+    this.#ranMs ??= this.#now().monotonicMs
+    this.#detectPause()
+    if (this.#waking && --this.#waking.ticksLeft === 0) this.#waking = undefined
+  }
+
+  onPeerChange(registerKeys: readonly string[]): void {
+    this.#detectPause()
+    if (!this.#waking) return
+    const { wallMs, stops } = this.#waking
+    for (const key of registerKeys.filter(isStopKey))
+      if (wallMsOf(this.#collection.get(key)?.stamp ?? '') < wallMs) stops.add(key)
+  }
+
+  /** Returns the registers of the stops that may be later than a request that is read now. */
+  list(): ReadonlySet<string> | undefined {
+    return this.#waking?.stops
+  }
+
+  #detectPause(): void {
+    if (this.#ranMs === undefined) return
+    const { monotonicMs, wallMs } = this.#now()
+    // During a shorter pause, no switch-off can complete without this node.
+    if (monotonicMs - this.#ranMs >= peerWaitMs)
+      this.#waking = { wallMs, stops: new Set(this.#waking?.stops), ticksLeft: backlogTicks }
+    this.#ranMs = monotonicMs
+  }
+}
