@@ -130,7 +130,7 @@ test('a peer that does not answer costs a bounded queue, and what waited behind 
   await untilTrue('the rest too', () => a.mesh.counters().bulkDropped === fitting - 1 + 3)
   expect(a.mesh.hints()).toEqual([
     expect.stringMatching(
-      /^cannot send flags to http:\S+ \(connected, but no answer within 5 s\): if \S+\/health\/live answers .* MTU .* overloaded/,
+      /^cannot send flags to http:\S+ \(connected, but no answer within 5 s\): .* overloaded; if \S+\/health\/live answers .* MTU/,
     ),
   ])
   release()

@@ -89,7 +89,7 @@ export function addReleaseCommand(program: Command, start: Start): void {
     .option('--variation <name>', 'the variation to release (default: on, or the only one that is not being served)')
     .option('--by <attribute>', 'split by this attribute, such as company (default: by user)')
     .addOption(new Option('--algorithm <name>', 'bucketing algorithm, for third-party SDKs').choices(rolloutAlgorithms))
-    .option('--resume', 'continue a paused release, or restart a stopped one from its first step')
+    .option('--resume', 'continue a paused release, or start over after a guard or off --hold stopped it')
     .addOption(new Option('--next', 'take the next step of a running release now').conflicts(planOptions))
     .option('--dry-run', 'show the plan without starting it')
     .option('--yes', 'skip the confirmation')
