@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { stopRegisterKey } from '../../src/base/register-keys.ts'
-import { MissedStops } from '../../src/catalog/writes/missed-stops.ts'
+import { MissedStops } from '../../src/catalog/writes/stops/missed-stops.ts'
 import { makeStamp } from '../../src/crdt/stamp.ts'
 
 const key = stopRegisterKey({ namespace: 'default', key: 'pay', environment: 'default', id: 'a' } as never)

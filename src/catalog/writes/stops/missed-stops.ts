@@ -1,8 +1,8 @@
-import type { Now } from '../../base/clock.ts'
-import { peerWaitMs } from '../../base/limits.ts'
-import { wallMsOf } from '../../base/register.ts'
-import { isStopKey } from '../../base/register-keys.ts'
-import type { Collection } from '../../replica/ports.ts'
+import type { Now } from '../../../base/clock.ts'
+import { peerWaitMs } from '../../../base/limits.ts'
+import { wallMsOf } from '../../../base/register.ts'
+import { isStopKey } from '../../../base/register-keys.ts'
+import type { Collection } from '../../../replica/ports.ts'
 
 /** Idle time shows that no request is left to read. One tick is not enough, because the pause itself counts as idle. */
 const idleTicksMin = 3
