@@ -8,6 +8,8 @@ afterEach(() => void vi.useRealTimers())
 
 const hang = () => new Promise<Response>(() => {})
 const sleep = (ms: number) => new Promise((resolve) => setTimeout(resolve, ms))
+/** Other files in this worker can leave repeating timers, so running all timers might never end. */
+const passMinute = () => vi.advanceTimersByTimeAsync(60_000)
 
 test.each([
   ['GET', '/flags', undefined, 5],
@@ -22,7 +24,7 @@ test.each([
 ])('an unanswered %s %s with %j is sent %i times', async (method, path, body, times) => {
   const send = vi.fn(hang)
   void hedgeRequest(classifyRequest({ method, path, body: JSON.stringify(body) }), send)
-  await vi.runAllTimersAsync()
+  await passMinute()
   expect(send).toHaveBeenCalledTimes(times)
 })
 
@@ -30,7 +32,7 @@ test.each([412, 429, 503])('a duplicate that gets %i does not fail a slow reques
   const send = vi.fn(async () => new Response(null, { status }))
   send.mockImplementationOnce(() => sleep(20_000).then(() => new Response('saved')))
   const response = hedgeRequest('switch-off', send)
-  await vi.runAllTimersAsync()
+  await passMinute()
   expect((await response).status).toBe(200)
 })
 
@@ -51,7 +53,7 @@ test('a switch-off gets past hung nodes and wrong clocks, and its abandoned copi
         return new Response(null, lateMs > 0 ? { status: 412, headers: { 'flags-late-ms': String(lateMs) } } : {})
       })
       const expired = response.then(() => sleep(3_001)).then(() => abandoned.filter((one) => lateness(one) > 0))
-      await vi.runAllTimersAsync()
+      await passMinute()
       expect((await response).status).toBe(200)
       expect(await expired).toEqual(abandoned)
       expect(abandoned.filter(({ signal }) => !signal?.aborted)).toEqual([])
