@@ -15,6 +15,7 @@ export const errorCatalogue = {
   METHOD_NOT_ALLOWED: { status: 405, title: 'The route does not support this method' },
   ALREADY_EXISTS: { status: 409, title: 'The key already exists' },
   MERGE_CONFLICT: { status: 409, title: 'The file and the cluster have conflicting changes' },
+  STOPPED: { status: 409, title: 'The flag was stopped after the request was made' },
   DEADLINE_EXCEEDED: { status: 412, title: 'The write arrived too late' },
   VERSION_MISMATCH: { status: 412, title: 'The current version differs' },
   TOO_LARGE: { status: 413, title: 'The body is too large' },

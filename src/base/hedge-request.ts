@@ -1,6 +1,11 @@
+import type { ClusterClock } from './cluster-clock.ts'
+import { clockSkewMsMax } from './limits.ts'
+
 /** A healthy node can take 2 seconds to answer a write, because it waits that long for a hung peer. */
 const hedgeAfterMs = 3_000
 const attemptsMax = 5
+/** Only reached if a clock jumps, or if a node takes this long to get to a request. */
+const expiryWaitMsMax = 30_000
 
 export interface Attempt {
   readonly headers?: Readonly<Record<string, string>>
@@ -9,14 +14,25 @@ export interface Attempt {
 }
 
 type Send = (attempt: Attempt) => Promise<Response>
+export type Hedge = (send: Send) => Promise<Response>
 
 /**
  * Sends a read or a switch-off again while it goes unanswered. A load balancer without health checks, such as nginx,
  * keeps passing requests to a hung node, but usually gives the next attempt to another one. Other writes are sent once.
+ *
+ * Use the returned function for every retry of the same request, so that all copies of a switch-off share an ID.
  */
-export function hedgeRequest(kind: 'read' | 'switch-off' | 'other', send: Send): Promise<Response> {
-  if (kind === 'other') return send({})
-  return raceAttempts(kind === 'read' ? send : withDeadline(send))
+export function hedgeRequest(kind: 'read' | 'switch-off' | 'other', clock: ClusterClock): Hedge {
+  const stopId = crypto.getRandomValues(new Uint32Array(4)).join('-')
+  return (fetchOnce) => {
+    const send: Send = async (attempt) => {
+      const response = await fetchOnce(attempt)
+      clock.onResponse(response)
+      return response
+    }
+    if (kind === 'other') return send({})
+    return kind === 'read' ? raceAttempts(send) : raceSwitchOffs(send, stopId, clock)
+  }
 }
 
 /** Only the first attempt may fail the request, because the others can fail just for being duplicates. */
@@ -42,18 +58,34 @@ async function raceAttempts(send: Send): Promise<Response> {
   }
 }
 
-/** Without a deadline, a hung node would apply its copy when it wakes up, even if the flag is back on by then. */
-function withDeadline(send: Send): Send {
+/**
+ * Ensures that no abandoned copy can undo a later request to turn the flag on:
+ * 1. Each copy has a deadline, and this only resolves once the unanswered ones have expired.
+ * 2. A node that hangs after accepting its copy has stored the same stop as the winner, so ending one ends both.
+ */
+async function raceSwitchOffs(send: Send, stopId: string, clock: ClusterClock): Promise<Response> {
+  const deadlines = new Map<Attempt, number>()
   let allowanceMs = hedgeAfterMs
-  return async (attempt) => {
+  const winner = await raceAttempts(async (attempt) => {
     for (;;) {
-      const allowedMs = allowanceMs
-      const response = await send({ ...attempt, headers: { 'flags-deadline': String(Date.now() + allowedMs) } })
+      const sentMs = Date.now()
+      const deadlineMs = clock.nowMs() + allowanceMs
+      deadlines.set(attempt, deadlineMs)
+      const response = await send({
+        ...attempt,
+        headers: { 'flags-deadline': String(deadlineMs), 'flags-stop-id': stopId },
+      })
+      // A proxy's error says nothing about the copy that it has passed on.
+      if (response.status < 500) deadlines.delete(attempt)
       const lateMs = Number(response.headers.get('flags-late-ms'))
       if (!lateMs) return response
       // We are still waiting, so neither a slow node nor a wrong clock may block the switch-off.
-      allowanceMs = allowedMs + lateMs + hedgeAfterMs
+      clock.setTime(deadlineMs + lateMs)
+      allowanceMs = Date.now() - sentMs + hedgeAfterMs
       await response.body?.cancel()
     }
-  }
+  })
+  const leftMs = Math.max(...deadlines.values()) + clockSkewMsMax - clock.nowMs()
+  if (winner.ok && leftMs > 0) await new Promise((resolve) => setTimeout(resolve, Math.min(leftMs, expiryWaitMsMax)))
+  return winner
 }

@@ -1,12 +1,11 @@
 import { type Correction, correctedMs, type Now } from '../base/clock.ts'
+import { clockSkewMsMax } from '../base/limits.ts'
 import { wallMsOf } from '../base/register.ts'
 import { leadMsMax, plausibleWallMsMin } from '../crdt/hybrid-clock.ts'
 import type { Address, ReplicaEvent, ReplicaNotes } from './ports.ts'
 
 /** Samples per peer, enough to include one without delay. */
 const clockSamplesMax = 5
-/** Tolerated clock skew. Must stay below `observedAheadMsMax`. */
-const offsetMsMax = 400
 /**
  * Peers needed to outvote this clock. Two nodes cannot tell which of them is wrong, and both would reject writes. One
  * peer is enough if our clock is before 2026.
@@ -137,7 +136,7 @@ export class ClockCheck {
     clock.samples.push(wallMs - now.monotonicMs)
     if (clock.samples.length > clockSamplesMax) clock.samples.shift()
     const behindMs = estimateOffsetMs(clock, now)
-    if (behindMs > offsetMsMax && now.monotonicMs - clock.notifiedAtMs >= notifyIntervalMs) {
+    if (behindMs > clockSkewMsMax && now.monotonicMs - clock.notifiedAtMs >= notifyIntervalMs) {
       clock.notifiedAtMs = now.monotonicMs
       this.#notify(now, from, Math.floor(behindMs))
     }
@@ -159,11 +158,11 @@ export class ClockCheck {
     const offsets = this.#offsets(now, Math.min(memberForMs, (now.monotonicMs - this.#startedMs) / 2))
     const { trusted, offsetMs, rate } = this.#recall(now, offsets, this.#verdict(now, offsets))
     const wallMs = readSystemClock(now) + offsetMs
-    const better = Math.abs(offsetMs) > offsetMsMax ? { monotonicMs: now.monotonicMs, wallMs, rate } : null
+    const better = Math.abs(offsetMs) > clockSkewMsMax ? { monotonicMs: now.monotonicMs, wallMs, rate } : null
     const isNew =
       better === null || this.#correction === null
         ? better !== this.#correction
-        : Math.abs(correctedMs(this.#correction, now.monotonicMs) - wallMs) > offsetMsMax
+        : Math.abs(correctedMs(this.#correction, now.monotonicMs) - wallMs) > clockSkewMsMax
     if (isNew || trusted !== this.#trusted) {
       this.#trusted = trusted
       this.#correction = better
@@ -187,9 +186,9 @@ export class ClockCheck {
     const isPlausible = (offset: number) => systemMs + offset >= plausibleWallMsMin
     const plausibleMs = [0, ...offsets].some(isPlausible) ? plausibleWallMsMin : Number.NEGATIVE_INFINITY
     // Peers whose clocks are before the stored time have restarted in the past too, and know no better.
-    const leastMs = Math.max(plausibleMs, this.#storedMs(now, 1) - offsetMsMax)
+    const leastMs = Math.max(plausibleMs, this.#storedMs(now, 1) - clockSkewMsMax)
     const informed = offsets.filter((offset) => systemMs + offset >= leastMs)
-    const against = informed.filter((offset) => Math.abs(offset) > offsetMsMax)
+    const against = informed.filter((offset) => Math.abs(offset) > clockSkewMsMax)
     const isLost = systemMs < plausibleMs
     const isOutvoted = against.length >= (isLost ? 1 : judgesMin) && against.length * 2 >= informed.length
     if (isOutvoted && (against.length === 1 || agree(against)))
@@ -197,7 +196,7 @@ export class ClockCheck {
     // The stored time advances more slowly, so that an earlier clock that was ahead is corrected after some time.
     const rate = systemMs < plausibleWallMsMin ? 1 : 0.5
     const storedMs = this.#storedMs(now, rate)
-    const isBehind = storedMs > systemMs + offsetMsMax
+    const isBehind = storedMs > systemMs + clockSkewMsMax
     if (!isBehind && !isOutvoted) return { trusted: true, offsetMs: 0, rate: 1 }
     const clocks = [Math.max(systemMs, storedMs), ...against.map((offset) => systemMs + offset)].sort((a, b) => b - a)
     const [first = 0, second = first] = clocks
@@ -211,8 +210,8 @@ export class ClockCheck {
     const baseMs = systemMs - now.monotonicMs
     if (!verdict.trusted) this.#proof = { offsetMs: verdict.offsetMs, baseMs }
     if (verdict.trusted && this.#proof !== null) {
-      const isSet = Math.abs(baseMs - this.#proof.baseMs) > offsetMsMax
-      const isConfirmed = systemMs >= plausibleWallMsMin && offsets.some((offset) => Math.abs(offset) <= offsetMsMax)
+      const isSet = Math.abs(baseMs - this.#proof.baseMs) > clockSkewMsMax
+      const isConfirmed = systemMs >= plausibleWallMsMin && offsets.some((offset) => Math.abs(offset) <= clockSkewMsMax)
       if (!isSet && !isConfirmed) return { trusted: true, offsetMs: this.#proof.offsetMs, rate: 1 }
       this.#proof = null
     }
@@ -233,7 +232,7 @@ export class ClockCheck {
   #isSetBack(now: Now): boolean {
     if (this.#stored === null) return false
     const passedMs = now.monotonicMs - this.#stored.monotonicMs
-    return readSystemClock(now) < this.#stored.systemMs + passedMs - offsetMsMax
+    return readSystemClock(now) < this.#stored.systemMs + passedMs - clockSkewMsMax
   }
 
   /** Returns our offset from each long-standing member. Positive means that we are behind. */
@@ -242,7 +241,7 @@ export class ClockCheck {
     for (const clock of this.#clocks.values()) {
       if (clock.samples.length === 0 || now.monotonicMs - clock.sinceMs < leastMs) continue
       const behindMs = estimateOffsetMs(clock, now)
-      offsets.push(behindMs > offsetMsMax ? behindMs : -reportedAheadMs(clock, now))
+      offsets.push(behindMs > clockSkewMsMax ? behindMs : -reportedAheadMs(clock, now))
     }
     return offsets
   }
@@ -256,7 +255,7 @@ export function lastStoredWallMs({ wallMs, issued, lastContactWallMs }: ReplicaN
 /** True if two peers have the same time. Both differences can contain delays. */
 function agree(offsets: readonly number[]): boolean {
   const sorted = [...offsets].sort((a, b) => a - b)
-  return sorted.some((offset, i) => i > 0 && offset - (sorted[i - 1] as number) <= 2 * offsetMsMax)
+  return sorted.some((offset, i) => i > 0 && offset - (sorted[i - 1] as number) <= 2 * clockSkewMsMax)
 }
 
 /** True if this time stems from a wrong clock, because the system clock is plausible and more than a day behind. */

@@ -1,6 +1,7 @@
 import fc from 'fast-check'
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
 import { classifyRequest } from '../../src/authoring/edits/classify-request.ts'
+import { ClusterClock } from '../../src/base/cluster-clock.ts'
 import { type Attempt, hedgeRequest } from '../../src/base/hedge-request.ts'
 
 beforeEach(() => void vi.useFakeTimers())
@@ -23,7 +24,7 @@ test.each([
   ['POST', '/flags', { enabled: false }, 1],
 ])('an unanswered %s %s with %j is sent %i times', async (method, path, body, times) => {
   const send = vi.fn(hang)
-  void hedgeRequest(classifyRequest({ method, path, body: JSON.stringify(body) }), send)
+  void hedgeRequest(classifyRequest({ method, path, body: JSON.stringify(body) }), new ClusterClock())(send)
   await passMinute()
   expect(send).toHaveBeenCalledTimes(times)
 })
@@ -31,32 +32,41 @@ test.each([
 test.each([412, 429, 503])('a duplicate that gets %i does not fail a slow request', async (status) => {
   const send = vi.fn(async () => new Response(null, { status }))
   send.mockImplementationOnce(() => sleep(20_000).then(() => new Response('saved')))
-  const response = hedgeRequest('switch-off', send)
+  const response = hedgeRequest('switch-off', new ClusterClock())(send)
   await passMinute()
   expect((await response).status).toBe(200)
 })
 
-test('a switch-off gets past hung nodes and wrong clocks, and its abandoned copies expire', () => {
-  const routes = fc.array(fc.constantFrom('hung', 'healthy'), { maxLength: 4 })
+test('a switch-off gets past hung nodes and wrong clocks, and its other copies have expired when it returns', () => {
+  const routes = fc.array(fc.constantFrom('hung', 'healthy', 'proxy error'), { maxLength: 4 })
+  const skews = fc.integer({ min: -100_000, max: 100_000 })
   return fc.assert(
-    fc.asyncProperty(routes, fc.nat(100_000), fc.nat(10_000), async (route, aheadMs, latencyMs) => {
-      const abandoned: Attempt[] = []
-      const lateness = ({ headers }: Attempt) => Date.now() + aheadMs - Number(headers?.['flags-deadline'])
-      let sent = 0
-      const response = hedgeRequest('switch-off', async (attempt) => {
-        if (route[sent++] === 'hung') {
-          abandoned.push(attempt)
-          return hang()
-        }
+    fc.asyncProperty(routes, skews, fc.nat(10_000), async (route, skewMs, latencyMs) => {
+      const nodeMs = () => Date.now() + skewMs
+      const success = () => new Response(null, { headers: { 'flags-time': String(nodeMs()) } })
+      const lateness = ({ headers }: Attempt) => nodeMs() - Number(headers?.['flags-deadline'])
+      const clock = new ClusterClock()
+      clock.onResponse(success())
+      const sent: Attempt[] = []
+      const unanswered = new Set<Attempt>()
+      const hedge = hedgeRequest('switch-off', clock)
+      const outcome = hedge(async (attempt) => {
+        attempt.signal?.throwIfAborted()
+        const fate = route[sent.push(attempt) - 1]
+        unanswered.add(attempt)
+        if (fate === 'hung') return hang()
+        if (fate === 'proxy error' && attempt.signal !== sent[0]?.signal) return new Response(null, { status: 502 })
         await sleep(latencyMs)
+        unanswered.delete(attempt)
         const lateMs = lateness(attempt)
-        return new Response(null, lateMs > 0 ? { status: 412, headers: { 'flags-late-ms': String(lateMs) } } : {})
-      })
-      const expired = response.then(() => sleep(3_001)).then(() => abandoned.filter((one) => lateness(one) > 0))
+        return lateMs > 0
+          ? new Response(null, { status: 412, headers: { 'flags-late-ms': String(lateMs) } })
+          : success()
+      }).then(({ status }) => ({ status, stillValid: [...unanswered].filter((one) => lateness(one) <= 0) }))
       await passMinute()
-      expect((await response).status).toBe(200)
-      expect(await expired).toEqual(abandoned)
-      expect(abandoned.filter(({ signal }) => !signal?.aborted)).toEqual([])
+      expect(await outcome).toEqual({ status: 200, stillValid: [] })
+      expect([...unanswered].filter(({ signal }) => !signal?.aborted)).toEqual([])
+      expect(new Set(sent.map(({ headers }) => headers?.['flags-stop-id'])).size).toBe(1)
     }),
   )
 })

@@ -1,4 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises'
+import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { runAtOnce } from '../../src/base/pauses/steps.ts'
 import { withoutProvenance } from '../../src/catalog/model/resource-change.ts'
@@ -242,3 +243,27 @@ test.each(['rollback', 'import'])(
     expect({ atOnce, settled: served() }).toEqual({ atOnce: [true, true], settled: [true, true] })
   },
 )
+
+test('turning a flag on ends every copy of a switch-off, but no other switch-off', () => {
+  const copies = fc.array(fc.record({ isSeen: fc.boolean(), stopId: fc.constantFrom('one', 'two') }), { maxLength: 5 })
+  return fc.assert(
+    fc.asyncProperty(copies, fc.boolean(), async (others, hold) => {
+      const { a, b, heal } = await separated({ enabled: true })
+      const all = [...others, { isSeen: true, stopId: 'one' }]
+      for (const { isSeen, stopId } of all) {
+        const { catalog } = isSeen ? a : b
+        await catalog.flags.patch(ns, 'pay', { enabled: false }, { ...writeAs(a.actor), hold, stopId })
+        expect(catalog.ruleset.stops(ns, 'pay')).toMatchObject([{ held: hold, isOverruled: false }])
+        await later()
+      }
+      await patch(a, { enabled: true })
+      await heal()
+      const lastUnseen = all.findLastIndex(({ isSeen }) => !isSeen)
+      const lastSeen = all.findLastIndex(({ isSeen, stopId }) => isSeen && stopId === all[lastUnseen]?.stopId)
+      const endedAt = all.findIndex(({ isSeen }, index) => isSeen && index > lastSeen)
+      const isEnded = lastUnseen === -1 || (lastSeen !== -1 && (endedAt === -1 || endedAt > lastUnseen))
+      expect([isOn(a), isOn(b)]).toEqual([isEnded, isEnded])
+    }),
+    { numRuns: 30 },
+  )
+})

@@ -289,3 +289,32 @@ test('a repeated import keeps the stopped percentage in an environment that had 
     expect((await bed.read()).fallthrough).toEqual({ rollout: { weights: split(0) } })
   }
 })
+
+test.each([
+  ['PATCH', '/flags/pay?environment=production', { enabled: true }, 409],
+  ['PATCH', '/flags?environment=production', { pay: { enabled: true } }, 409],
+  ['PUT', '/flags/pay', file, 409],
+  ['POST', '/import?turnOn=true', { flags: [file] }, 200],
+  ['PATCH', '/flags/pay', { owner: 'ann' }, 200],
+] as const)('%s %s with %j does not end a stop that its caller has not seen', async (method, path, body, status) => {
+  const bed = await withFlag()
+  const { headers } = await bed.as(adminKey, 'GET', '/whoami')
+  await hold(bed)
+  const marks: Record<string, string>[] = [
+    { 'flags-seen': String(headers['flags-latest']) },
+    { 'flags-seen': `"${bed.version}"` },
+    { 'flags-started': '1' },
+  ]
+  for (const mark of marks) {
+    expect((await bed.as(adminKey, method, path, body, mark)).status).toBe(status)
+    expect((await bed.read()).enabled).toBe(false)
+  }
+  const latest = String((await bed.as(adminKey, 'GET', '/whoami')).headers['flags-latest'])
+  await bed.call(method, path, body, { 'flags-seen': latest })
+  expect((await bed.read()).enabled).toBe(!('owner' in body))
+})
+
+test.each(['flags-seen', 'flags-started'])('a malformed %s is rejected', async (name) => {
+  const bed = await withFlag()
+  expect((await bed.as(adminKey, 'PATCH', '/flags/pay', { enabled: true }, { [name]: 'now' })).status).toBe(400)
+})

@@ -23,7 +23,7 @@ export interface DurableWrite {
   readonly replication: Promise<Replication>
 }
 
-type StoreOptions = Pick<WriteOptions, 'ack' | 'slot'>
+type StoreOptions = Pick<WriteOptions, 'ack' | 'checkDeadline' | 'slot'>
 
 /** Turns the replica's tickets and events into promises. */
 export interface DurableWrites {
@@ -107,16 +107,17 @@ export function createDurableWrites(deps: DurableWritesDeps): DurableWrites {
       return slot.waitAfterwards(awaitServing(servingPeers.awaitAllWrites(), ack).then(countEqualNodes))
     },
 
-    async write(changes, { ack = {}, slot }) {
+    async write(changes, { ack = {}, checkDeadline, slot }) {
       const { fence } = slot
       do {
         if (fence?.extendTurn() === false) await fence.takeTurn()
         if (fence?.hasReservations) await fence.checkReservations(changes.map(({ key }) => key))
       } while (fence?.extendTurn() === false)
       disk.check()
+      const begun = now()
+      checkDeadline?.()
       slot.beforeStore(changes)
       const alive = collection.peers().length + 1
-      const begun = now()
       const since = (monotonicMs: number) => Math.round(monotonicMs - begun.monotonicMs)
       const wanted = disksWanted(ack.ack, alive)
       const isAwaited = ack.ack !== 'none' && alive > 1

@@ -52,6 +52,12 @@ export interface WriteRequest {
   readonly ack?: AckRequest
   /** From `catalog.arrive`. Default: now. */
   readonly arrival?: Arrival | undefined
+  /** Set if the caller has said what it knew. Returns true for a stop that it cannot have known about. */
+  readonly isUnseen?: ((stopStamp: string) => boolean) | undefined
+  /** Shared by all copies of a switch-off, so that they leave one stop instead of several. */
+  readonly stopId?: string | undefined
+  /** Throws if the caller has given up. Runs right before the write gets its stamp. */
+  readonly checkDeadline?: (() => void) | undefined
   /** Called when the caller has named a flag by a former key. */
   readonly onRenamed?: (formerKey: string, key: string) => void
 }

@@ -1,7 +1,9 @@
 import { classifyRequest } from '../../authoring/edits/classify-request.ts'
+import { ClusterClock } from '../../base/cluster-clock.ts'
 import type { InputIssue } from '../../base/errors.ts'
-import { hedgeRequest } from '../../base/hedge-request.ts'
+import { type Hedge, hedgeRequest } from '../../base/hedge-request.ts'
 import { parseJson } from '../../base/json/parse-json.ts'
+import { peerWaitMs } from '../../base/limits.ts'
 import { isRefusal, retryRefusals } from '../../base/retry-refusals.ts'
 import { unquoted } from '../../config/unquoted.ts'
 import { CommandError, RejectedError } from '../command-error.ts'
@@ -73,6 +75,8 @@ export function credentialsOf({ apiKey }: Access): Record<string, string> {
 
 const unknownOutcome =
   'The change may still take effect. Check flags-mesh audit before you retry, and use --url to reach a healthy node directly.'
+/** The routes whose writes can turn a flag on or off. */
+const flagRoutes = /^\/(flags|import|undo)\b/
 const sentChunkBytes = 64 * 1024
 /**
  * Keeps each response as long as its body. When the garbage collector takes a response, `fetch` cancels its unread
@@ -80,14 +84,35 @@ const sentChunkBytes = 64 * 1024
  */
 const responses = new WeakMap<ReadableStream, Response>()
 
+/** Create one client per command: its writes cannot end a stop that was made after its first request. */
 export function createApiClient(access: Access): ApiClient {
   const { urls = 'http://127.0.0.1:8080', apiKey, onWarning, onWrite, silentMs = 5_000 } = access
   const nodes = urls.split(',').flatMap((url) => (url.trim() === '' ? [] : nodeUrl(url)))
   if (nodes.length === 0) throw notAnAddress(urls)
   const headers = { accept: 'application/json', ...credentialsOf({ apiKey }) }
 
+  const clock = new ClusterClock()
+  let firstSentMs: number | undefined
+  let startMark: Readonly<Record<string, string>> | undefined
+
+  async function deliver(sending: Sending): Promise<Response> {
+    firstSentMs ??= performance.now()
+    const response = await retryRefusals(() => sendToFirst(nodes, sending))
+    // A request that was stuck can have seen stops that the user has not.
+    const waitedMs = performance.now() - firstSentMs
+    if (clock.isSet) startMark ??= clock.mark(waitedMs < peerWaitMs ? 0 : waitedMs)
+    return response
+  }
+
+  async function readClock(): Promise<void> {
+    await client.request({ method: 'GET', path: '/whoami' }).catch((error) => {
+      if (!(error instanceof RejectedError)) throw error
+    })
+  }
+
   async function open(asked: ApiRequest, signal?: AbortSignal): Promise<Response> {
     const { method, path, query = {}, body, contentType = 'application/json', ifMatch, lastEventId, onSent } = asked
+    if (method !== 'GET' && !clock.isSet && flagRoutes.test(path)) await readClock()
     const parameters = new URLSearchParams()
     for (const [name, value] of Object.entries(query)) if (value !== undefined) parameters.set(name, value)
     const search = parameters.size > 0 ? `?${parameters}` : ''
@@ -95,6 +120,7 @@ export function createApiClient(access: Access): ApiClient {
       method,
       headers: {
         ...headers,
+        ...(method !== 'GET' && startMark),
         ...(onWrite && method !== 'GET' && { 'flags-report': 'environments' }),
         ...(body !== undefined && { 'content-type': contentType }),
         ...(asked.contentEncoding && { 'content-encoding': asked.contentEncoding }),
@@ -110,8 +136,8 @@ export function createApiClient(access: Access): ApiClient {
       }),
       ...(signal && { signal }),
     })
-    const sending = { path: `/api/v1${path}${search}`, asked, request, onWarning, silentMs }
-    const response = await retryRefusals(() => sendToFirst(nodes, sending))
+    const hedge = hedgeRequest(classifyRequest(asked), clock)
+    const response = await deliver({ path: `/api/v1${path}${search}`, asked, request, hedge, onWarning, silentMs })
     if (response.body) responses.set(response.body, response)
     const warning = response.headers.get('flags-warning')
     if (warning) onWarning?.(warning)
@@ -166,6 +192,7 @@ interface Sending {
   readonly asked: ApiRequest
   /** Creates the request. It calls `onProgress` for each part of the body that it sends. */
   request(onProgress: () => void): RequestInit
+  readonly hedge: Hedge
   readonly onWarning: Access['onWarning']
   readonly silentMs: number
 }
@@ -212,16 +239,18 @@ const repeatable = new Set([
  * another node can answer, and otherwise warns.
  */
 async function send(node: string, sending: Sending, isLast: boolean): Promise<Response> {
-  const { path, asked, request, onWarning, silentMs } = sending
+  const { path, asked, request, hedge, onWarning, silentMs } = sending
   const message = `no response for ${silentMs / 1_000} s`
   const silence = new AbortController()
   const timer = setTimeout(() => {
     if (asked.method === 'GET' && !isLast) silence.abort(Object.assign(new Error(message), { code: 'NO_RESPONSE' }))
     else onWarning?.(`still waiting for ${node}: ${message}`)
   }, silentMs)
+  let attempts = 0
   try {
-    return await hedgeRequest(classifyRequest(asked), (attempt) => {
-      const { signal, headers, ...rest } = request(() => timer.refresh())
+    return await hedge((attempt) => {
+      const isFirst = attempts++ === 0
+      const { signal, headers, ...rest } = request(() => isFirst && timer.refresh())
       return fetch(`${node}${path}`, {
         ...rest,
         headers: { ...headers, ...attempt.headers },

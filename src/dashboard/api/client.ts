@@ -1,5 +1,6 @@
-import { signal } from '@preact/signals'
+import { computed, signal } from '@preact/signals'
 import { classifyRequest } from '../../authoring/edits/classify-request.ts'
+import { ClusterClock } from '../../base/cluster-clock.ts'
 import { type Attempt, hedgeRequest } from '../../base/hedge-request.ts'
 import { parseJson } from '../../base/json/parse-json.ts'
 import { retryRefusals } from '../../base/retry-refusals.ts'
@@ -53,6 +54,11 @@ interface ProblemBody {
 export const apiKey = signal<string | undefined>(undefined)
 /** The URL of the connected node, or '' for the node that served the page. */
 export const nodeUrl = signal('')
+/** Starts over for each node, because an older one would reject the clock's headers in a cross-origin request. */
+export const clusterClock = computed(() => {
+  void nodeUrl.value
+  return new ClusterClock()
+})
 /** True if the node requires a key, or rejected the current one. */
 export const isLockedOut = signal(false)
 /** The last key or session that the node rejected, and its reason. */
@@ -159,6 +165,7 @@ export async function send(path: string, options: AskOptions): Promise<Response>
   const search = new URLSearchParams(given.map(([name, value]) => [name, String(value)]))
   const key = apiKey.peek()
   const url = `${nodeUrl.peek() || root}/api/v1${path}${search.size > 0 ? `?${search}` : ''}`
+  const clock = clusterClock.peek()
   const request = {
     method,
     credentials,
@@ -166,6 +173,7 @@ export async function send(path: string, options: AskOptions): Promise<Response>
     headers: {
       ...(key !== undefined && { 'x-api-key': key }),
       ...(body !== undefined && { 'content-type': 'application/json' }),
+      ...(method !== 'GET' && clock.mark()),
       ...headers,
     },
     ...(body !== undefined && { body: typeof body === 'string' ? body : JSON.stringify(body) }),
@@ -178,8 +186,8 @@ export async function send(path: string, options: AskOptions): Promise<Response>
       signal: AbortSignal.any([signal, attempt.signal].flatMap((one) => one ?? [])),
     })
   // Only the page's own URL can be a load balancer.
-  const isDirect = nodeUrl.peek() !== ''
-  const deliver = () => (isDirect ? fetchOnce({}) : hedgeRequest(classifyRequest({ ...request, path }), fetchOnce))
+  const hedge = hedgeRequest(nodeUrl.peek() === '' ? classifyRequest({ ...request, path }) : 'other', clock)
+  const deliver = () => hedge(fetchOnce)
   // Pages retry their reads themselves: see `retryMsOf`.
   const response = await (method === 'GET' ? deliver() : retryRefusals(deliver))
   if (response.ok) return response

@@ -1,6 +1,6 @@
 import { signal } from '@preact/signals'
 import { isOlder } from '../../evaluation/model/version-order.ts'
-import { get } from '../api/client.ts'
+import { clusterClock, get } from '../api/client.ts'
 import type { Flag } from '../api/types.ts'
 import { loadDeclared } from './declared.ts'
 import { type EnvironmentUse, unusedEnvironments } from './environment-names.ts'
@@ -24,6 +24,7 @@ export function forgetFlags(): void {
 
 export async function onFlags({ flags: sent, removed, ahead = '' }: FlagsEvent, signal: AbortSignal): Promise<void> {
   if (signal.aborted) return
+  for (const { version } of sent) clusterClock.peek().onVersion(version)
   if (removed) {
     const changed = sent.filter(({ key, version }) => flags.peek().has(key) || !isOlder(version, ahead))
     return take(changed, removed.flags)

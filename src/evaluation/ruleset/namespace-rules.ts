@@ -48,6 +48,7 @@ interface StoredSegment {
 
 /** The content of a namespace, and its flags compiled for each requested environment. */
 export class NamespaceRules implements Others {
+  latestStamp: string
   readonly #namespace: string
   readonly #flags: Map<string, StoredFlag>
   readonly #segments: Map<string, StoredSegment>
@@ -80,6 +81,7 @@ export class NamespaceRules implements Others {
 
   /** Starts empty, or as a copy of another one including its compiled flags. Later changes are independent. */
   constructor(namespace: string, from?: NamespaceRules) {
+    this.latestStamp = from?.latestStamp ?? ''
     this.#namespace = namespace
     this.#flags = new Map(from ? from.#flags : [])
     this.#segments = new Map(from ? from.#segments : [])
@@ -106,6 +108,7 @@ export class NamespaceRules implements Others {
   /** Sets the current value of a register. Takes effect with `assemble`. */
   take(name: RulesetName, register: RegisterValue): void {
     const { stamp, value } = register
+    if (stamp > this.latestStamp) this.latestStamp = stamp
     if (name.kind === 'segment') this.#takeSegment(name.key, register)
     else if (name.kind === 'flag')
       this.#changeFlag(name.key, (flag) => flag.with(name.part, name.environment, register))

@@ -49,6 +49,8 @@ export interface Ruleset {
   lastWrites(namespace: string, key: string, environment: string): LastWrites | undefined
   /** Returns the stops of a flag, oldest first, also of a deleted one. Without a key, those of all flags. */
   stops(namespace: string, key?: string): readonly FlagStop[]
+  /** Returns the stamp of the newest write in any namespace, or ''. */
+  latestStamp(): string
   /** Returns the stops of all namespaces. */
   allStops(): readonly FlagStop[]
   /** Returns the environments in which a flag is off only because a stop overrides its stored switch. */
@@ -140,6 +142,7 @@ export function createRuleset(): Ruleset {
     flag: (namespace, key) => rulesOf(namespace).flag(key),
     lastWrites: (namespace, key, environment) => rulesOf(namespace).lastWrites(key, environment),
     stops: (namespace, key) => rulesOf(namespace).stops(key),
+    latestStamp: () => rules.values().reduce((max, { latestStamp }) => (latestStamp > max ? latestStamp : max), ''),
     allStops: () => [...rules.values()].flatMap((home) => home.stops()),
     overridden: (namespace, key) => rulesOf(namespace).overridden(key),
     flags: (namespace) => rulesOf(namespace).flags(),

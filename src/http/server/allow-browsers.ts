@@ -17,9 +17,10 @@ const exposed = [
 /** Headers for a page that another node of the mesh has served. */
 const toPageOfMesh = {
   'access-control-expose-headers':
-    'ETag, Retry-After, Flags-Replicated, Flags-On-Disk, Flags-Unreachable, Flags-Warning, Flags-Write',
+    'ETag, Retry-After, Flags-Replicated, Flags-On-Disk, Flags-Unreachable, Flags-Warning, Flags-Write, Flags-Latest, Flags-Time',
   'access-control-allow-methods': 'GET, POST, PUT, PATCH, DELETE',
-  'access-control-allow-headers': 'Content-Type, If-Match, If-None-Match, Last-Event-ID, X-API-Key',
+  'access-control-allow-headers':
+    'Content-Type, If-Match, If-None-Match, Last-Event-ID, X-API-Key, Flags-Seen, Flags-Started',
   'access-control-max-age': '600',
   vary: 'Origin',
 }

@@ -1,6 +1,5 @@
 import type { FastifyReply, FastifyRequest, onRequestHookHandler } from 'fastify'
 import { FlagsError } from '../../base/errors.ts'
-import { nodeTime } from '../../base/node-time.ts'
 import type { Catalog } from '../../catalog/ports.ts'
 import type { Arrival } from '../../catalog/writes/arrivals.ts'
 import type { WriteApproval, WriteRequest } from '../../catalog/writes/write-options.ts'
@@ -15,6 +14,7 @@ import { allowRetry, noteStored } from '../server/safe-retries.ts'
 import type { AppDeps } from '../shared-deps.ts'
 import type { App } from '../types.ts'
 import { noteChanges } from './changed-environments.ts'
+import { checkDeadline, parseUnseen } from './delayed-writes.ts'
 import { hasMissedPeers, noteWrite } from './replication-warnings.ts'
 
 /** What a route reads from its body instead of the query. */
@@ -91,18 +91,6 @@ export function queueWrites(app: App, deps: Pick<AppDeps, 'catalog' | 'node' | '
   })
 }
 
-/** Drops a write that its caller has given up on, for example while this process was paused. */
-function checkDeadline(reply: FastifyReply): void {
-  const deadline = reply.request.headers['flags-deadline']
-  if (deadline === undefined) return
-  if (!/^\d{1,15}$/.test(String(deadline)))
-    throw new FlagsError('MALFORMED', 'Flags-Deadline must be a Unix time in milliseconds. Nothing was changed.')
-  const lateMs = Math.ceil(nodeTime.wallMs() - Number(deadline))
-  if (lateMs <= 0) return
-  reply.header('flags-late-ms', lateMs)
-  throw new FlagsError('DEADLINE_EXCEEDED', `The write missed its deadline by ${lateMs} ms. Nothing was changed.`)
-}
-
 /** Throws MALFORMED. */
 function describeWrite(reply: FastifyReply, details: BodyDetails): WriteRequest {
   const { request } = reply
@@ -112,6 +100,7 @@ function describeWrite(reply: FastifyReply, details: BodyDetails): WriteRequest 
   const ifNoneMatch = request.headers['if-none-match']
   if (ifNoneMatch !== undefined && ifNoneMatch !== '*')
     throw new FlagsError('MALFORMED', 'Writes support only If-None-Match: *, not versions.')
+  const stopId = kind === 'switch-off' ? request.headers['flags-stop-id']?.toString() : undefined
   if (hold) noteFeature(request, 'stops')
   return {
     ...describeCaller(reply),
@@ -122,6 +111,9 @@ function describeWrite(reply: FastifyReply, details: BodyDetails): WriteRequest 
     propose,
     ifMatch: versionIn(request.headers['if-match'], 'If-Match'),
     ifNoneMatch,
+    isUnseen: parseUnseen(request),
+    stopId,
+    checkDeadline: stopId ? () => checkDeadline(reply) : undefined,
     ack: { ack, timeoutMs, ...noteWrite(request), onStored: () => noteStored(request) },
   }
 }

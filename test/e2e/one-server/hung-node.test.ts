@@ -6,7 +6,11 @@ import { adminKey, call, startService } from './testbed.ts'
 
 test('a switch-off gets past a hung node, which drops its copy when it wakes up', async () => {
   const { mesh, balancer } = await startService()
-  const run = (...args: string[]) => runMain(args, { FLAGS_URL: balancer.url, FLAGS_API_KEY: adminKey })
+  const fastClock = {
+    NODE_OPTIONS: `--import=${new URL('../../compatibility/clock.ts', import.meta.url)}`,
+    PROMISES_CLOCK_MS: '3600000',
+  }
+  const run = (...args: string[]) => runMain(args, { FLAGS_URL: balancer.url, FLAGS_API_KEY: adminKey, ...fastClock })
   let stuck: IncomingHttpHeaders | undefined
   balancer.intercepts = ({ method, headers }) => {
     if (method === 'PATCH') stuck ??= headers
@@ -76,4 +80,26 @@ test('on does not end a kill switch that was pulled while its first read was stu
   expect(await early).toMatchObject({ code: 1, err: expect.stringContaining('after this command started') })
   expect((await call(balancer, 'GET', '/flags/pay')).body.enabled).toBe(false)
   expect(await turnOn()).toMatchObject({ code: 0 })
+})
+
+test.each([
+  ['on pay', 'PATCH'],
+  ['set pay enabled=true', 'PATCH'],
+  ['set pay enabled=true', 'GET'],
+])('%s fails if a kill switch overtakes its %s in the proxy', async (command, delayedMethod) => {
+  const { mesh, balancer } = await startService({ isBalanced: false })
+  const run = () => runMain(command.split(' '), { FLAGS_URL: balancer.url, FLAGS_API_KEY: adminKey })
+  const { promise: resent, resolve: onResent } = Promise.withResolvers<void>()
+  let isFirst = true
+  balancer.delay = async ({ method }) => {
+    if (method !== delayedMethod) return
+    if (!isFirst) return onResent()
+    isFirst = false
+    await call(mesh.node(0), 'PATCH', '/flags/pay?hold=true', { enabled: false })
+    if (method === 'GET') await resent
+  }
+  expect(await run()).toMatchObject({ code: 1, err: expect.stringContaining('still off') })
+  expect((await call(balancer, 'GET', '/flags/pay')).body.enabled).toBe(false)
+  expect(await run()).toMatchObject({ code: 0 })
+  expect((await call(balancer, 'GET', '/flags/pay')).body.enabled).toBe(true)
 })

@@ -36,6 +36,7 @@ export async function startService({
     refuses: (_request: IncomingMessage): boolean => false,
     /** Returns true if it has answered instead of a node. */
     intercepts: (_request: IncomingMessage, _response: ServerResponse): boolean => false,
+    delay: async (_request: IncomingMessage): Promise<void> => {},
     choose: (_request: IncomingMessage) => requests++,
     closeConnections: (): void => server.closeAllConnections(),
     /** Ignores further requests on the open connections, as a gateway does after a long pause. */
@@ -51,6 +52,7 @@ export async function startService({
     if (balancer.refuses(incoming)) return void outgoing.writeHead(503).end('{"code":"NOT_READY"}')
     if (balancer.intercepts(incoming, outgoing)) return
     const headers = { ...incoming.headers, ...(balancer.forwardsAddress && { 'x-forwarded-for': '127.0.0.1' }) }
+    await balancer.delay(incoming)
     const first = balancer.choose(incoming)
     for (const attempt of mesh.nodes.keys()) {
       if (socket.destroyed) return

@@ -1,5 +1,6 @@
 import { withSettingsIn } from '../../../authoring/edits/with-settings.ts'
 import type { Warning } from '../../../authoring/warnings/warning.ts'
+import { FlagsError } from '../../../base/errors.ts'
 import { wallMsOf } from '../../../base/register.ts'
 import { isOnAt } from '../../../evaluation/compile/time/schedule.ts'
 import { defaultEnvironment, environmentsWith, settingsIn } from '../../../evaluation/model/effective-settings.ts'
@@ -53,6 +54,11 @@ function applyStops(
   function warn(code: Warning['code'], environment: string, name: string, stop: FlagStop, text: string): void {
     const path = environment === defaultEnvironment ? name : `${joinPath('environments', environment)}.${name}`
     const cause = stopText(permissions.authors ? stop : { ...stop, by: undefined, reason: undefined })
+    if (code === 'STOP_HOLDS' && failsIfOvertaken(write, after, stop, environment))
+      throw new FlagsError(
+        'STOPPED',
+        `${after.key} is still ${stop.action === 'off' ? 'off' : 'stopped'}, because ${cause} while your change was in progress. Nothing was changed. To override that, repeat your change.`,
+      )
     warnings.set(path, { code, path, message: text.replace('CAUSE', () => cause) })
   }
 
@@ -98,6 +104,19 @@ function applyStops(
   const stopped = intent.stop?.held ? intent.stop.environments : []
   for (const name of stopped) flag = withoutPendingSteps(flag, name, nowMs, listIndependent(write, flag.namespace))
   return { flag, warnings: [...warnings.values()] }
+}
+
+/** An explicit request to turn the flag on must not look successful. Callers opt in by saying what they have seen. */
+function failsIfOvertaken(
+  { options }: PendingWrite,
+  flag: FlagDefinition,
+  stop: FlagStop,
+  environment: string,
+): boolean {
+  const intent = options.intentOf?.(flag)
+  return (
+    options.isUnseen !== undefined && intent?.isDirect === true && decideVerdict(intent, stop, environment) === 'end'
+  )
 }
 
 /** Returns the environment of a stop, and for `default` also those that have inherited the stop. */

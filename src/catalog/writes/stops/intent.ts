@@ -7,7 +7,7 @@ import { isObject } from '../../../base/is-object.ts'
 import { stopRegisterKey } from '../../../base/register-keys.ts'
 import type { StopAction } from '../../../evaluation/model/stop.ts'
 import type { FlagStop } from '../../../evaluation/ruleset/stops.ts'
-import type { WriteSlot } from '../write-slot.ts'
+import type { WriteOptions } from '../write-options.ts'
 
 /** What a write may do to the flag in an environment that a stop covers. */
 export type Verdict =
@@ -59,16 +59,17 @@ export interface SwitchIntent {
 export type IntentOf = (flag: { readonly namespace: string; readonly key: string }) => SwitchIntent | undefined
 
 /** Returns the intent of a write for a flag. Its author cannot have meant to end a stop that came later. */
-export function findIntent(
-  { intentOf, slot }: { readonly intentOf?: IntentOf | undefined; readonly slot: WriteSlot },
-  flag: Parameters<IntentOf>[0],
-): SwitchIntent {
-  const intent = intentOf?.(flag)
+export function findIntent(options: WriteOptions, flag: Parameters<IntentOf>[0]): SwitchIntent {
+  const intent = options.intentOf?.(flag)
   return {
     ...intent,
-    decide: (stop, environment) =>
-      slot.isLaterStop(stopRegisterKey(stop)) ? 'keep' : intent?.decide?.(stop, environment),
+    decide: (stop, environment) => (isLaterStop(options, stop) ? 'keep' : intent?.decide?.(stop, environment)),
   }
+}
+
+/** True if a stop overtook the write, either at this node or on the way here. */
+export function isLaterStop({ slot, isUnseen }: WriteOptions, stop: FlagStop): boolean {
+  return slot.isLaterStop(stopRegisterKey(stop)) || isUnseen?.(stop.stamp) === true
 }
 
 export function decideVerdict(intent: SwitchIntent | undefined, stop: FlagStop, environment: string): Verdict {

@@ -1,6 +1,5 @@
 import type { Now } from '../../../base/clock.ts'
 import type { RegisterChange } from '../../../base/register.ts'
-import { stopRegisterKey } from '../../../base/register-keys.ts'
 import { isOnAt } from '../../../evaluation/compile/time/schedule.ts'
 import { defaultEnvironment, environmentsWith, settingsIn } from '../../../evaluation/model/effective-settings.ts'
 import { renamedTo } from '../../../evaluation/model/former-key.ts'
@@ -14,7 +13,7 @@ import type { ResourceChange } from '../../model/resource-change.ts'
 import type { WriteOptions } from '../write-options.ts'
 import { hasOwnSwitch } from './check-stops.ts'
 import { findStops } from './find-stops.ts'
-import { decideVerdict, findIntent, type SwitchIntent } from './intent.ts'
+import { decideVerdict, findIntent, isLaterStop, type SwitchIntent } from './intent.ts'
 import { withFormerPercentages } from './percentages.ts'
 
 /** What a write of a flag does to its stops. */
@@ -32,11 +31,12 @@ export interface StopPlannerDeps {
   readonly ruleset: Pick<Ruleset, 'environment' | 'overridden' | 'stops'>
   readonly now: () => Now
   readonly newId: () => string
+  readonly sha256: (text: string) => string
 }
 
 const unaffected: StopPlan = { registers: [] }
 
-export function createStopPlanner({ ruleset, now, newId }: StopPlannerDeps): PlanStops {
+export function createStopPlanner({ ruleset, now, newId, sha256 }: StopPlannerDeps): PlanStops {
   return (change, options) => {
     if (change.kind !== 'flag' || !change.after) return unaffected
     const { namespace, key } = change
@@ -47,9 +47,7 @@ export function createStopPlanner({ ruleset, now, newId }: StopPlannerDeps): Pla
     const target = before && renamedTo(before) === undefined ? renamedTo(after) : undefined
     // A rollback or an import makes the flag a former key. Only a held or later stop may pass to the other flag.
     if (target !== undefined && !options.intentOf?.({ namespace, key: target })?.takesStopsOf?.includes(key)) {
-      const plain = ruleset
-        .stops(namespace, key)
-        .filter((stop) => !stop.held && !options.slot.isLaterStop(stopRegisterKey(stop)))
+      const plain = ruleset.stops(namespace, key).filter((stop) => !stop.held && !isLaterStop(options, stop))
       return { ends: plain, registers: plain.map((stop) => stopRegister(stop, null)) }
     }
     const stops = findStops(ruleset.stops, before, after, intent)
@@ -65,7 +63,10 @@ export function createStopPlanner({ ruleset, now, newId }: StopPlannerDeps): Pla
       for (const stop of superseded) replaced.add(stop)
       const except = environment === defaultEnvironment ? leftAlone(after, superseded) : []
       const data: StopData = { action, held, by: options.actor.name, reason: options.reason, except }
-      return { namespace, key, environment, id: newId(), data }
+      // Hashing keeps a caller from picking the ID of someone else's stop.
+      const origin = [options.stopId, options.actor.id, namespace, key, environment, action, held]
+      const id = options.stopId ? sha256(JSON.stringify(origin)).slice(0, 16) : newId()
+      return { namespace, key, environment, id, data }
     })
     const ended = stops.filter((stop) => !replaced.has(stop) && isEnded(stop, { before, after, intent, nowMs }))
     const taken = stops.filter((stop) => stop.key !== key)
@@ -91,7 +92,9 @@ export function createStopPlanner({ ruleset, now, newId }: StopPlannerDeps): Pla
         ...moved.map(({ action, held, at, by, reason, exempt, ...name }) =>
           stopRegister({ ...name, key }, { action, held, at, by, reason, except: exempt }),
         ),
-        ...removed.map((stop) => stopRegister(stop, null)),
+        ...removed
+          .filter((stop) => stop.key !== key || !added.some(({ id }) => id === stop.id))
+          .map((stop) => stopRegister(stop, null)),
       ],
     }
   }

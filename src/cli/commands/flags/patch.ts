@@ -137,6 +137,7 @@ export async function patch(session: Session, patches: ReadonlyMap<string, objec
   await printReceipt(session, response, { keys: [...patches.keys()], environment, ...switched, sinceMs, timeoutMs })
 }
 
+/** Older nodes only warn, instead of rejecting the write with STOPPED. */
 function staysOff(response: unknown, environment = defaultEnvironment): boolean {
   const { warnings = [] } = response as { readonly warnings?: readonly Warning[] }
   const isHere = (path: string) =>

@@ -84,7 +84,7 @@ const holdText = ' To turn it back on, use flags-mesh on, release --resume or ap
 async function checkEndedStops(session: Session, flags: readonly Flag[], startedMs: number): Promise<string> {
   const environment = session.environment ?? defaultEnvironment
   const stops = await readHeldStops({ ...session, environment })
-  // Clocks differ, so only compare them after a real delay.
+  // Older nodes ignore `Flags-Started`. Clocks differ, so only compare them after a real delay.
   const wasStuckAt = (atMs: number) => Date.now() - startedMs >= peerWaitMs && startedMs < atMs && atMs < Date.now()
   const texts = flags.map((flag) => {
     const stop = stops.find(({ key }) => key === flag.key)
