@@ -58,7 +58,7 @@ export const counterHelp: Readonly<Record<string, string>> = {
   webhooks_dropped_total: 'Undelivered messages: after a day and a half, after 410, or beyond 10,000 pending ones',
   events_sent_total: 'Evaluations and events that the OpenTelemetry collector accepted',
   events_dropped_total: 'Evaluations and events that the collector rejected, or that exceeded the queue',
-  mesh_partitions_suspected_total: 'Times that a third of the mesh, and at least two members, died within 10 s',
+  mesh_partitions_suspected_total: 'Times that a third of the cluster, and at least two members, died within 10 s',
   mesh_slowdowns_total: 'Periods in which overload or packet loss made membership at least four times slower',
   mesh_datagrams_sent_total: 'Datagrams sent for gossip and membership',
   mesh_datagrams_received_total: 'Datagrams received',
@@ -74,7 +74,7 @@ export const counterHelp: Readonly<Record<string, string>> = {
     'Members that did not confirm in time whether they had counted a report of a client. The report can count twice',
   mesh_datagrams_with_unknown_key_total:
     'Datagrams to the address of this node with an unknown mesh key. Excludes announcements of other meshes in the same network',
-  mesh_dropped_foreign_mesh_total: 'Dropped messages of a mesh with another name',
+  mesh_dropped_foreign_mesh_total: 'Dropped messages from a cluster with a different name',
   mesh_dropped_bad_seal_total: 'Dropped messages with an unknown mesh key',
   mesh_dropped_replayed_total: 'Dropped messages that were repeated or, with a mesh key, too old to check',
   mesh_dropped_malformed_total: 'Dropped messages with the wrong content for their channel',

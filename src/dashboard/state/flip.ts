@@ -34,6 +34,8 @@ export function environmentsServed(flag: Flag, environment: string, fallthrough:
 /** Pending switches by `key|environment`, with their new state. */
 export const flipping = signal<ReadonlyMap<string, boolean>>(new Map())
 
+const noticeIntervalMs = 2_000
+
 interface FlipOptions {
   readonly reason?: string | undefined
   /** Leaves a held stop, which an undo does not end. */
@@ -48,6 +50,8 @@ export async function flip(
 ): Promise<void> {
   const name = `${flag.key}|${environment}`
   flipping.value = new Map(flipping.peek()).set(name, enabled)
+  // The switch has already moved, which would look like success if the request is stuck.
+  const notice = setInterval(show, noticeIntervalMs, { text: texts.switchOff.unconfirmed(flag.key) })
   try {
     await patchFlag(flag.key, patchIn(environment, { enabled }), { query: { reason, hold: hold ? 'true' : undefined } })
     const text = enabled ? texts.switchOff.switchedOn : texts.switchOff.switchedOff
@@ -65,6 +69,7 @@ export async function flip(
   } catch (error) {
     showProblem(error)
   } finally {
+    clearInterval(notice)
     const rest = new Map(flipping.peek())
     rest.delete(name)
     flipping.value = rest

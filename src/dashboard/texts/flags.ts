@@ -58,6 +58,7 @@ export const flagsTexts = {
     reasonShort: 'Reason',
     go: 'Turn off',
     switchedOff: (key: string, environments: readonly string[]) => `${key} is off in ${listed(environments)}`,
+    unconfirmed: (key: string) => `Still waiting for the cluster to confirm your change to ${key}…`,
     switchedOn: (key: string, environments: readonly string[]) => `${key} is on in ${listed(environments)}`,
     scheduleEnded: (time: string) => `. This canceled the schedule, whose next step was on ${time}`,
   },

@@ -131,8 +131,10 @@ async function decide(
   const proposal = (await api.request({ method: 'POST', path, ...request })) as Proposal
   const { state, required, opinions } = proposal
   const approvals = `${opinions.filter(({ agrees, counts }) => agrees && counts).length} of ${required} approvals`
+  const isOverruled = proposal.warnings?.some(({ code }) => code === 'STOP_HOLDS')
+  const applied = isOverruled ? 'Applied, except where a switch-off overrides it.' : 'Applied.'
   await print(proposal, () =>
-    state === 'applied' ? `Applied.\n${warningsOf(proposal)}` : `The proposal is ${state}, with ${approvals}.\n`,
+    state === 'applied' ? `${applied}\n${warningsOf(proposal)}` : `The proposal is ${state}, with ${approvals}.\n`,
   )
 }
 

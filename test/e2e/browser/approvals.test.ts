@@ -187,7 +187,7 @@ test('a team member releases to staff and then to everyone, and handles an incid
 
   await press('Pause')
   await cleo.getByText('5% of users keep the feature').waitFor()
-  await press('Stop')
+  await press(/^Kill switch$/)
   await cleo.getByRole('dialog').locator('[type=submit]').click()
   await tile('Off')
   await cleo.getByText(/In effect on 1 of 1/).waitFor()

@@ -46,6 +46,21 @@ test('the kill switch works even if its first request gets no answer', async () 
   expect(await mesh.call(1, 'GET', '/flags/stuck')).toMatchObject({ enabled: false })
 })
 
+test('a delayed click says that it is waiting, and does not undo a later kill switch', async () => {
+  await mesh.call(0, 'POST', '/flags', { key: 'delayed', enabled: false })
+  const page = await mesh.open(0, '/ui/flags/delayed')
+  const killed = Promise.withResolvers<unknown>()
+  await page.route('**/api/v1/flags/delayed?*', async (route) => {
+    if (route.request().method() === 'PATCH') await killed.promise
+    await route.continue()
+  })
+  await page.getByRole('switch').first().click()
+  await page.getByText('Still waiting for the cluster').waitFor()
+  killed.resolve(mesh.call(1, 'PATCH', '/flags/delayed?hold=true', { enabled: false }))
+  await page.getByText('delayed is still off').waitFor()
+  expect(await mesh.call(1, 'GET', '/flags/delayed')).toMatchObject({ enabled: false })
+})
+
 test('a tab continues at another node when its node freezes or loses power', async () => {
   const page = await mesh.open(0, '/ui/mesh')
   await page.clock.install()

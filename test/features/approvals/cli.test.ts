@@ -130,3 +130,14 @@ test('init extends a protection on request, and an approval stores the base of a
     expect((await run('proposals', 'approve', id)).out).toContain('Applied.')
   }
 })
+
+test('applying a proposal says so if a later kill switch overrides it', async () => {
+  const { run } = await createMeshToAsk(0, { signIn, meshKeyring: signInMeshKeyring })
+  await run('create', 'f')
+  await run('off', 'f', '-e', 'production')
+  await run('protect', 'production')
+  const [, id = ''] = /proposals\/(\w+)/.exec((await run('on', 'f', '-e', 'production')).err) ?? []
+  await run('off', 'f', '--hold', '-e', 'production')
+  const { out } = await run('proposals', 'apply', id, '--emergency', '--reason', 'launch')
+  expect(out).toContain('Applied, except where a switch-off overrides it.')
+})

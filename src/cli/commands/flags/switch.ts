@@ -74,11 +74,10 @@ async function writeSwitches(
   const message = `${[...patches.keys()].join(', ')} ${patches.size > 1 ? 'are' : 'is'} ${state}`
   const ended = options.at === undefined ? endedSchedules(flags, environment) : ''
   const stops = enabled && options.at === undefined ? await checkEndedStops(session, flags, startedMs) : ''
+  const holdText = ` To turn ${patches.size > 1 ? 'them' : 'it'} back on, use flags-mesh on, release --resume or apply --turn-on.`
   const details = `${ended}${options.hold ? holdText : stops}`
   await patch(session, patches, { ...options, environment, message, details, switched: { enabled, isPartial } })
 }
-
-const holdText = ' To turn it back on, use flags-mesh on, release --resume or apply --turn-on.'
 
 /** Describes the kill switches that `on` ends. Throws CommandError if one was pulled while the command was stuck. */
 async function checkEndedStops(session: Session, flags: readonly Flag[], startedMs: number): Promise<string> {

@@ -65,7 +65,7 @@ function Progress({ flag, rollout, release }: FlagProps & ReleaseProps) {
           {(state === 'paused' || state === 'stopped') && <Resume flag={flag} environment={name} />}
           {running && may('write') && (
             <Button look="danger" onClick={() => (switchingOff.value = { flag, environment: name })}>
-              {t.stop}
+              {t.killSwitch}
             </Button>
           )}
         </span>

@@ -55,7 +55,7 @@ export const progressTexts = {
   },
   health: { bad: 'Harmful', warn: 'Watch closely', ok: 'No harm seen', '': 'No events yet' },
   unguarded: 'No guard',
-  stop: 'Stop',
+  killSwitch: 'Kill switch',
   steps: 'Release steps',
   done: 'Done',
   current: 'Current',
