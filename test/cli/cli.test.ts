@@ -105,6 +105,7 @@ test('import sends the document with its mode, format, namespace and key, and pr
   expect({ code, err }).toEqual({ code: 0, err: '' })
   expect(out.split('\n')[1]).toMatch(/^flags +2 +1 +0 +0$/)
   expect(node.heard).toMatchObject([
+    { method: 'GET', url: '/api/v1/whoami' },
     {
       method: 'POST',
       url: '/api/v1/import?mode=replace&format=flagd&namespace=shop',
@@ -119,7 +120,7 @@ test('a large import arrives whole', async () => {
   const node = await startFakeNode(200, importReport)
   const document = JSON.stringify({ flags: [{ key: 'a', description: 'é'.repeat(1_000_000) }] })
   expect((await run(['import', makeFile(document)], { FLAGS_URL: node.url })).code).toBe(0)
-  expect(node.heard[0]?.body).toBe(document)
+  expect(node.heard.at(-1)?.body).toBe(document)
 })
 
 test('a rejected import prints the detail and the path of each error, and fails', async () => {

@@ -75,8 +75,8 @@ export function credentialsOf({ apiKey }: Access): Record<string, string> {
 
 const unknownOutcome =
   'The change may still take effect. Check flags-mesh audit before you retry, and use --url to reach a healthy node directly.'
-/** The routes whose writes can turn a flag on or off. */
-const flagRoutes = /^\/(flags|import|undo)\b/
+/** The writes that can turn an existing flag on or off. */
+const switchingWrites = /^(PATCH \/flags|(PUT|POST) \/(flags\/|import|undo))/
 const sentChunkBytes = 64 * 1024
 /**
  * Keeps each response as long as its body. When the garbage collector takes a response, `fetch` cancels its unread
@@ -112,7 +112,7 @@ export function createApiClient(access: Access): ApiClient {
 
   async function open(asked: ApiRequest, signal?: AbortSignal): Promise<Response> {
     const { method, path, query = {}, body, contentType = 'application/json', ifMatch, lastEventId, onSent } = asked
-    if (method !== 'GET' && !clock.isSet && flagRoutes.test(path)) await readClock()
+    if (!clock.isSet && switchingWrites.test(`${method} ${path}`)) await readClock()
     const parameters = new URLSearchParams()
     for (const [name, value] of Object.entries(query)) if (value !== undefined) parameters.set(name, value)
     const search = parameters.size > 0 ? `?${parameters}` : ''

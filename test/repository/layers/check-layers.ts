@@ -72,6 +72,7 @@ const toleratedIn: Readonly<Record<string, readonly string[]>> = {
 }
 /** The only files below the adapters that use time. Pure modules and the catalog cannot import them. */
 const clockFiles = new Set([
+  'base/cluster-clock.ts',
   'base/hedge-request.ts',
   'base/node-time.ts',
   'base/pauses/yield-every.ts',

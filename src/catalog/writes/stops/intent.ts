@@ -7,7 +7,7 @@ import { isObject } from '../../../base/is-object.ts'
 import { stopRegisterKey } from '../../../base/register-keys.ts'
 import type { StopAction } from '../../../evaluation/model/stop.ts'
 import type { FlagStop } from '../../../evaluation/ruleset/stops.ts'
-import type { WriteOptions } from '../write-options.ts'
+import type { WriteSlot } from '../write-slot.ts'
 
 /** What a write may do to the flag in an environment that a stop covers. */
 export type Verdict =
@@ -58,8 +58,15 @@ export interface SwitchIntent {
 /** Returns the intent for each flag of a write. */
 export type IntentOf = (flag: { readonly namespace: string; readonly key: string }) => SwitchIntent | undefined
 
+/** The part of `WriteOptions` that concerns stops. */
+interface RunningWrite {
+  readonly slot: WriteSlot
+  readonly intentOf?: IntentOf | undefined
+  readonly isUnseen?: ((stopStamp: string) => boolean) | undefined
+}
+
 /** Returns the intent of a write for a flag. Its author cannot have meant to end a stop that came later. */
-export function findIntent(options: WriteOptions, flag: Parameters<IntentOf>[0]): SwitchIntent {
+export function findIntent(options: RunningWrite, flag: Parameters<IntentOf>[0]): SwitchIntent {
   const intent = options.intentOf?.(flag)
   return {
     ...intent,
@@ -68,7 +75,7 @@ export function findIntent(options: WriteOptions, flag: Parameters<IntentOf>[0])
 }
 
 /** True if a stop overtook the write, either at this node or on the way here. */
-export function isLaterStop({ slot, isUnseen }: WriteOptions, stop: FlagStop): boolean {
+export function isLaterStop({ slot, isUnseen }: RunningWrite, stop: FlagStop): boolean {
   return slot.isLaterStop(stopRegisterKey(stop)) || isUnseen?.(stop.stamp) === true
 }
 
