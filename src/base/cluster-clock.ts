@@ -1,6 +1,18 @@
 import { clockSkewMsMax } from './limits.ts'
 import { wallMsOf } from './register.ts'
 
+/** A smaller difference may just be a slow response. */
+export const toleratedOffsetMs = 30_000
+let correctionMs = 0
+
+/**
+ * `Date.now()` for the CLI and the dashboard, corrected once a node has responded. Otherwise, "in 30 minutes" on a
+ * laptop that is an hour behind would take effect immediately.
+ */
+export function clusterNow(): number {
+  return Date.now() + correctionMs
+}
+
 /** What the CLI or the dashboard has learned about the cluster's time. The user's own clock can be far off. */
 export class ClusterClock {
   #latest = ''
@@ -26,6 +38,7 @@ export class ClusterClock {
     if (!timeMs) return
     this.#isSet = true
     this.setTime(timeMs)
+    correctionMs = Math.abs(this.#offsetMs) > toleratedOffsetMs ? this.#offsetMs : 0
     this.onVersion(headers.get('flags-latest') ?? '')
   }
 

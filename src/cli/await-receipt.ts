@@ -221,7 +221,7 @@ function describe(reach: Receipt, { enabled, isPartial }: Change, times: Times):
   const missing = [
     ...waitingFor.nodes.map(
       ({ name, reason }) =>
-        `node ${printable(name)} with its clients (${reason === 'earlier version' ? 'does not have the change' : reason})`,
+        `node ${printable(name)} and its clients (${reason === 'earlier version' ? 'does not have the change' : reason})`,
     ),
     ...waitingFor.clients.map(clientText),
     ...formerClients.map(

@@ -77,7 +77,7 @@ export function* verifyBackup(path: string, name = path): Steps<Backup> {
   checkHeader(path, name)
   try {
     // SQLite would fill the last page with zeros.
-    if (statSync(path).size % pageBytes !== 0) throw new Error('its end is missing')
+    if (statSync(path).size % pageBytes !== 0) throw new Error('it is truncated')
     using database = new DatabaseSync(path, { readOnly: true })
     checkPages(database)
     readSchemaVersion(database)

@@ -5,7 +5,11 @@ import { ClusterClock } from '../../src/base/cluster-clock.ts'
 import { type Attempt, hedgeRequest } from '../../src/base/hedge-request.ts'
 
 beforeEach(() => void vi.useFakeTimers())
-afterEach(() => void vi.useRealTimers())
+afterEach(() => {
+  vi.useRealTimers()
+  // Resets `clusterNow` for the other files in this worker.
+  new ClusterClock().onResponse(new Response(null, { headers: { 'flags-time': String(Date.now()) } }))
+})
 
 const hang = () => new Promise<Response>(() => {})
 const sleep = (ms: number) => new Promise((resolve) => setTimeout(resolve, ms))

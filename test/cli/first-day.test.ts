@@ -87,7 +87,7 @@ test('audit says what has changed in one environment in the last hour', async ()
     expect.stringMatching(/Environment production created$/),
   ])
   expect((await run('audit --from 1h -e staging --limit 1')).out).toMatch(/\[staging\] Switch: off → on\n$/)
-  expect((await run('audit --to 1h')).out).toBe('No change matches.\n')
+  expect((await run('audit --to 1h')).out).toBe('No matching changes.\n')
 
   const { terminal, output } = recordingTerminal()
   await runCli(['history', 'pay'], env, async () => undefined, { ...terminal, columns: 100 })

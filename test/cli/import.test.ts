@@ -116,6 +116,7 @@ async function importLarge(isRejected: (isDryRun: boolean, flags: number) => boo
   const rejected = { detail: 'The document contains errors. Nothing was imported.', code: 'INVALID', errors: issues }
   const written: number[] = []
   const node = await startFakeServer(({ url = '', body }) => {
+    if (url.endsWith('/whoami')) return [200, {}]
     const document = JSON.parse(body) as ImportDocument
     const { length } = document.flags
     expect(Object.keys(document)).toEqual(['flags', 'segments'])

@@ -70,7 +70,7 @@ test('a missing confirmation after the timeout is an error that names who is mis
   const { code, out, err } = await run('off', 'a', 'b', '--wait', '--timeout', '1ms')
   expect({ code, err }).toEqual({ code: 1, err: expect.stringContaining('did not confirm it within 0.001 s') })
   expect(out).toMatch(
-    /^a:\noff on 1 of 2 nodes.*\n.*\nwaiting for: node node-1 with its clients \(no answer\)\nb:\noff on 1 of 2/,
+    /^a:\noff on 1 of 2 nodes.*\n.*\nwaiting for: node node-1 and its clients \(no answer\)\nb:\noff on 1 of 2/,
   )
   expect(await run('off', 'a', '--wait', '--timeout', 'soon')).toMatchObject({ code: 2 })
   expect(await run('off', 'a', '--wait', '--at', '2999-01-01T00:00:00Z')).toMatchObject({ code: 2 })

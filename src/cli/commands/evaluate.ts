@@ -15,8 +15,9 @@ import {
   warnOfImpliedDefault,
 } from '../connection/read-environments.ts'
 import { readHeldStops, reportStops } from '../connection/read-stops.ts'
-import { absoluteTime, addConnectionOptions, type Session, type Start } from '../connection/session.ts'
+import { addConnectionOptions, type Session, type Start } from '../connection/session.ts'
 import { splitSetting } from '../input/patch-from.ts'
+import { parseTime } from '../input/time-options.ts'
 import { formatTable } from '../output/table.ts'
 
 interface EvaluateOptions {
@@ -45,7 +46,7 @@ export function addEvaluateCommands(program: Command, start: Start): void {
         withAttribute,
         '{}',
       )
-      .option('--at <time>', 'evaluate as of this time, such as 2027-01-31T10:00:00Z or -1h', absoluteTime)
+      .option('--at <time>', 'evaluate as of this time, such as 2027-01-31T10:00:00Z or -1h', parseTime)
 
   evaluating('eval', 'evaluate flags for a user')
     .argument('[keys...]', 'flag keys (default: all)')

@@ -1,6 +1,7 @@
 import type { Command } from 'commander'
 import { changeVerb } from '../../authoring/description/entry-text.ts'
 import { counted } from '../../authoring/description/words.ts'
+import { clusterNow } from '../../base/cluster-clock.ts'
 import { allNamespaces } from '../../base/register-keys.ts'
 import { firstNames } from '../../base/text/list-text.ts'
 import { stopText } from '../../evaluation/model/stop.ts'
@@ -45,7 +46,7 @@ export function addStatusCommand(program: Command, start: Start): void {
           'Running releases',
           company.releases.map((one) => [nameOf(one), one.environment, one.now, one.next ?? '']),
         ),
-        section('Waiting proposals', proposals.map(proposalRow)),
+        section('Pending proposals', proposals.map(proposalRow)),
         section('Recent changes', changes.map(changeRow)),
         section('Nodes', nodeRows(mesh)),
         `Namespaces: ${company.namespaces.join(', ') || 'none'}\n`,
@@ -66,12 +67,17 @@ function nameOf({ namespace, key }: { readonly namespace?: string | undefined; r
 }
 
 function proposalRow({ id, changes, state, createdAt, author }: ApiResponse<'proposal'>): readonly string[] {
-  return [firstNames(changes.map(nameOf), 3), state, `${ago(Date.now() - Date.parse(createdAt))} by ${author.name}`, id]
+  return [
+    firstNames(changes.map(nameOf), 3),
+    state,
+    `${ago(clusterNow() - Date.parse(createdAt))} by ${author.name}`,
+    id,
+  ]
 }
 
 function changeRow(entry: ApiResponse<'entry'>): readonly string[] {
   const what = `${changeVerb(entry)} ${entry.kind} ${nameOf(entry)}`
-  return [ago(Date.now() - Date.parse(entry.at)), entry.actor.name, what, entry.version, entryDetails(entry)]
+  return [ago(clusterNow() - Date.parse(entry.at)), entry.actor.name, what, entry.version, entryDetails(entry)]
 }
 
 function nodeRows({ self, members, ruleset, hints = [] }: ApiResponse<'mesh'>): Rows {

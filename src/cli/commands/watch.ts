@@ -1,5 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import type { Command } from 'commander'
+import { clusterNow } from '../../base/cluster-clock.ts'
 import { EventParser } from '../../base/event-stream.ts'
 import { parseJson } from '../../base/json/parse-json.ts'
 import { printable } from '../../base/text/printable.ts'
@@ -101,7 +102,7 @@ async function newest({ api, namespace }: Session, kind: string, key: string): P
 type Line = Partial<Version> & { readonly kind: string; readonly key: string; readonly version: string | null }
 
 function lineOf({ kind, key, version, at, actor, change, reason }: Line): string {
-  const time = new Date(at ?? Date.now()).toLocaleTimeString('en-GB')
+  const time = new Date(at ?? clusterNow()).toLocaleTimeString('en-GB')
   const what = change ?? (version === null ? 'deleted' : 'changed')
   return `${time}  ${kind} ${key} ${what}${actor ? ` by ${actor.name}` : ''}${reason ? `: ${printable(reason)}` : ''}\n`
 }

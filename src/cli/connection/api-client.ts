@@ -58,6 +58,8 @@ export interface ApiClient {
   readonly url: string
   /** Returns the JSON response, or null if it has no body. */
   request(request: ApiRequest): Promise<unknown>
+  /** Makes a request if none has told us the cluster's time yet. See `clusterNow`. */
+  readClock(): Promise<void>
   /** Returns the response as a stream. */
   open(request: ApiRequest, signal?: AbortSignal): Promise<Response>
 }
@@ -105,6 +107,7 @@ export function createApiClient(access: Access): ApiClient {
   }
 
   async function readClock(): Promise<void> {
+    if (clock.isSet) return
     await client.request({ method: 'GET', path: '/whoami' }).catch((error) => {
       if (!(error instanceof RejectedError)) throw error
     })
@@ -112,7 +115,7 @@ export function createApiClient(access: Access): ApiClient {
 
   async function open(asked: ApiRequest, signal?: AbortSignal): Promise<Response> {
     const { method, path, query = {}, body, contentType = 'application/json', ifMatch, lastEventId, onSent } = asked
-    if (!clock.isSet && switchingWrites.test(`${method} ${path}`)) await readClock()
+    if (switchingWrites.test(`${method} ${path}`)) await readClock()
     const parameters = new URLSearchParams()
     for (const [name, value] of Object.entries(query)) if (value !== undefined) parameters.set(name, value)
     const search = parameters.size > 0 ? `?${parameters}` : ''
@@ -160,6 +163,7 @@ export function createApiClient(access: Access): ApiClient {
       return nodes[0] as string
     },
     open,
+    readClock,
     async request(asked) {
       const response = await open(asked, asked.timeoutMs ? AbortSignal.timeout(asked.timeoutMs) : undefined)
       return parseResponse(await response.text(), client.url)

@@ -1,9 +1,7 @@
 import { type Command, InvalidArgumentError, Option } from 'commander'
-import { z } from 'zod'
-import { withOffsetColon } from '../../base/offset-colon.ts'
 import { printable } from '../../base/text/printable.ts'
 import { UsageError } from '../../config/option-parser.ts'
-import { parseRelativeTime } from '../../evaluation/model/relative-time.ts'
+import { resolveTimes } from '../input/time-options.ts'
 import type { Terminal } from '../output/terminal.ts'
 import { type ApiClient, createApiClient, credentialsOf } from './api-client.ts'
 import { withMeantFlag } from './meant-flag.ts'
@@ -85,25 +83,6 @@ export function scopeOptions({ namespace, environment }: Partial<Pick<Session, '
 export function parseCount(text: string): number {
   if (/^\d{1,15}$/.test(text)) return Number(text)
   throw new InvalidArgumentError('It must be a whole number.')
-}
-
-/** Converts a relative time, such as `+2h` or `-1d`, to RFC 3339. Returns other texts unchanged. */
-export function absoluteTime(text: string): string {
-  const offsetMs = parseRelativeTime(text)
-  return offsetMs === undefined
-    ? withOffsetColon(text)
-    : new Date(Math.round(Date.now() / 1_000) * 1_000 + offsetMs).toISOString()
-}
-
-/** Parses the time of a later change. Throws InvalidArgumentError without a zone, because the node has its own. */
-export function parseLater(given: string): string {
-  const text = absoluteTime(given)
-  if (!z.iso.datetime({ offset: true }).safeParse(text).success)
-    throw new InvalidArgumentError(
-      'Expected a timestamp with a time zone, such as 2027-01-31T10:00:00Z, or an offset such as +2h.',
-    )
-  if (Date.parse(text) > Date.now()) return text
-  throw new InvalidArgumentError('It is in the past. Omit the option to change the flag immediately.')
 }
 
 /** Throws CommandError and UsageError. */
@@ -199,7 +178,7 @@ export function sessionStarter(env: NodeJS.ProcessEnv, terminal: Terminal) {
       const options = command.optsWithGlobals()
       const session = await openSession(options, env, terminal)
       try {
-        await run(session, ...([...given.slice(0, -2), options] as Given))
+        await run(session, ...([...given.slice(0, -2), await resolveTimes(options, session.api)] as Given))
       } catch (error) {
         throw await withMeantFlag(error, session)
       } finally {

@@ -1,3 +1,4 @@
+import { clusterNow } from '../../base/cluster-clock.ts'
 import { utcText } from '../../base/text/utc-text.ts'
 
 /** Formats a duration in the largest useful unit. */
@@ -20,12 +21,12 @@ export function clockOffset(ms: number): string {
 
 /** Formats the last evaluation, of which nodes know only the minute. */
 export function lastEvaluated(at: string): string {
-  const ms = Date.now() - Date.parse(at)
+  const ms = clusterNow() - Date.parse(at)
   return ms < 60_000 ? 'in the last minute' : ago(ms)
 }
 
 /** Formats a time for sentences: `2027-01-31 10:00 UTC`. Has seconds only for times within the next ten minutes. */
 export function utcTime(at: string | number): string {
-  const untilMs = new Date(at).getTime() - Date.now()
+  const untilMs = new Date(at).getTime() - clusterNow()
   return utcText(at, { hasSeconds: untilMs > 0 && untilMs < 600_000 })
 }

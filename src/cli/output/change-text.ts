@@ -1,3 +1,4 @@
+import { clusterNow } from '../../base/cluster-clock.ts'
 import { allNamespaces } from '../../base/register-keys.ts'
 
 export function placeOf(environment: string | undefined): string {
@@ -10,7 +11,7 @@ export function timeOf(at: string | undefined): string {
 
 /** Returns a sentence about the schedule that an immediate change ends, or '' if it has no further step. */
 export function endedSchedule(key: string, steps: readonly { readonly at: string }[]): string {
-  const next = steps.find(({ at }) => Date.parse(at) > Date.now())
+  const next = steps.find(({ at }) => Date.parse(at) > clusterNow())
   return next ? ` This canceled the schedule for ${key}, whose next step was at ${next.at}.` : ''
 }
 

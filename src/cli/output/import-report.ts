@@ -1,5 +1,6 @@
 import { type ChangedSetting, changeText, describeChanges } from '../../authoring/description/describe-changes.ts'
 import { summarizeChanges } from '../../authoring/description/summarize-changes.ts'
+import { clusterNow } from '../../base/cluster-clock.ts'
 import { printable } from '../../base/text/printable.ts'
 import { type Difference, differencesMax, differenceText } from '../../catalog/model/document-diff.ts'
 import { joinPath, withoutUndefined } from '../../evaluation/model/values/well-formed.ts'
@@ -142,7 +143,7 @@ function listPaths(before: object, after: object): readonly string[] {
 
 /** Does the same in sentences. Details follow if a sentence lacks one, because people approve what they read. */
 function listSentences(before: object, after: object): readonly string[] {
-  return summarizeChanges(before, after, { atMs: Date.now(), time: utcTime, lineTime: String }).flatMap((changed) => {
+  return summarizeChanges(before, after, { atMs: clusterNow(), time: utcTime, lineTime: String }).flatMap((changed) => {
     const { environment, summary, removed, added } = changed
     const isComplete = [...removed, ...added].every((line) => summary.includes(line.replace(/^\d+\. /, '')))
     const line = `    ${printable(environment ? `[${environment}] ${summary}` : summary)}`

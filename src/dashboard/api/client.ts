@@ -1,9 +1,10 @@
 import { computed, signal } from '@preact/signals'
 import { classifyRequest } from '../../authoring/edits/classify-request.ts'
-import { ClusterClock } from '../../base/cluster-clock.ts'
+import { ClusterClock, clusterNow, toleratedOffsetMs } from '../../base/cluster-clock.ts'
 import { type Attempt, hedgeRequest } from '../../base/hedge-request.ts'
 import { parseJson } from '../../base/json/parse-json.ts'
 import { retryRefusals } from '../../base/retry-refusals.ts'
+import { now } from '../components/format.ts'
 import { root } from '../root.ts'
 
 /** Statuses of a node, or of a proxy before it, that is busy or not ready. */
@@ -190,6 +191,7 @@ export async function send(path: string, options: AskOptions): Promise<Response>
   const deliver = () => hedge(fetchOnce)
   // Pages retry their reads themselves: see `retryMsOf`.
   const response = await (method === 'GET' ? deliver() : retryRefusals(deliver))
+  if (Math.abs(clusterNow() - now.peek()) > toleratedOffsetMs) now.value = clusterNow()
   if (response.ok) return response
   const problem: ProblemBody = await response.json().catch(() => ({}))
   // The response to a request with an earlier key can arrive after the login with another one.

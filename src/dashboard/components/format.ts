@@ -1,4 +1,5 @@
 import { signal } from '@preact/signals'
+import { clusterNow } from '../../base/cluster-clock.ts'
 import { toPercent } from '../../evaluation/model/values/percentage.ts'
 import { texts } from '../texts.ts'
 
@@ -21,7 +22,7 @@ export function exactTime(at: string | number, precision: Intl.DateTimeFormatOpt
 export const now = signal(Date.now())
 const tickMs = 10_000
 setInterval(() => {
-  now.value = Date.now()
+  now.value = clusterNow()
 }, tickMs)
 
 const [second, minute, hour, day] = [1_000, 60_000, 3_600_000, 86_400_000] as const

@@ -1,5 +1,6 @@
 import { useMemo } from 'preact/hooks'
 import { subjectsText } from '../../authoring/description/settings-text.ts'
+import { clusterNow } from '../../base/cluster-clock.ts'
 import { settingsIn } from '../../evaluation/model/effective-settings.ts'
 import { servedIn } from '../../evaluation/model/served.ts'
 import type { Flag } from '../api/types.ts'
@@ -15,7 +16,7 @@ const dayMs = 86_400_000
 
 /** Returns the evaluations of a flag in the last day, or undefined if no feature counts them. */
 function useDayOf(flag: Flag, environment: string) {
-  const from = useMemo(() => new Date(Date.now() - dayMs).toISOString(), [])
+  const from = useMemo(() => new Date(clusterNow() - dayMs).toISOString(), [])
   return useFeatures().usage?.useFlagUsage(flag, { environment, from })
 }
 
@@ -67,7 +68,7 @@ interface AudienceProps {
 export function Audience({ flag, environment }: AudienceProps) {
   const { body, problem } = useDayOf(flag, environment) ?? {}
   const { rules = [], overrides = {}, fallthrough } = settingsIn(flag, environment).targeting
-  const weights = servedIn(flag, environment, Date.now()).weights.filter(({ weight }) => weight > 0)
+  const weights = servedIn(flag, environment, clusterNow()).weights.filter(({ weight }) => weight > 0)
   const first = rules.length + Object.values(overrides).reduce((sum, one) => sum + Object.keys(one).length, 0)
   return (
     <div class="audience">

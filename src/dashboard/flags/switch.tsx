@@ -1,4 +1,5 @@
 import { signal } from '@preact/signals'
+import { clusterNow } from '../../base/cluster-clock.ts'
 import { settingsIn } from '../../evaluation/model/effective-settings.ts'
 import { servedIn } from '../../evaluation/model/served.ts'
 import type { Flag } from '../api/types.ts'
@@ -37,7 +38,7 @@ const switchingOn = signal<(Switching & { readonly affected: readonly string[] }
  */
 export function toggle(flag: Flag, environment: string): void {
   if (!may('write', environment) || flipping.peek().has(`${flag.key}|${environment}`)) return
-  const enabled = !servedIn(flag, environment, Date.now()).enabled
+  const enabled = !servedIn(flag, environment, clusterNow()).enabled
   const affected = enabled ? environmentsSwitched(flag, environment, true) : []
   const isAsked = affected.some((name) => isProduction(name) || protections.peek().has(name) || draftIn(flag, name))
   if (isAsked) switchingOn.value = { flag, environment, affected }

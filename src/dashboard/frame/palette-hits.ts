@@ -1,4 +1,5 @@
 import { describeSettings } from '../../authoring/description/settings-text.ts'
+import { clusterNow } from '../../base/cluster-clock.ts'
 import type { SearchResult } from '../../schemas/overview.ts'
 import type { Flag, Segment } from '../api/types.ts'
 import type { IconName } from '../components/icon.tsx'
@@ -45,7 +46,7 @@ export function wordsOf({ name, description, owner, tags }: Flag): string {
 }
 
 function noteOf(flag: Flag): string {
-  return texts.palette.state(describeSettings(flag, environment.value, Date.now()), environment.value)
+  return texts.palette.state(describeSettings(flag, environment.value, clusterNow()), environment.value)
 }
 
 export function distantHits(found: SearchResult['flags']): readonly Hit[] {

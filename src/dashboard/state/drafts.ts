@@ -4,6 +4,7 @@ import { environmentsAffected } from '../../authoring/edits/affected.ts'
 import { clashes, createMergePatch, merged, withPart } from '../../authoring/edits/merge-edits.ts'
 import { changedParts, partsOf, pathIn } from '../../authoring/edits/parts.ts'
 import { renamedVariations, withRenamed } from '../../authoring/warnings/renamed-variations.ts'
+import { clusterNow } from '../../base/cluster-clock.ts'
 import { isObject } from '../../base/is-object.ts'
 import { rolledOut, servedIn } from '../../evaluation/model/served.ts'
 import { sameJson } from '../../evaluation/model/values/same-json.ts'
@@ -69,7 +70,7 @@ export function setPart(name: string, value: unknown): void {
 /** Returns whether an edited flag is on, and its percentage if it has one. JSON from users can have any structure. */
 export function stateIn(flag: Flag, environment: string): { readonly enabled: boolean; readonly share?: number } {
   try {
-    const served = servedIn(flag, environment, Date.now())
+    const served = servedIn(flag, environment, clusterNow())
     return { enabled: served.enabled, share: rolledOut(flag, served) }
   } catch {
     return { enabled: false }
@@ -79,7 +80,7 @@ export function stateIn(flag: Flag, environment: string): { readonly enabled: bo
 /** Turns the flag of a draft on or off in the selected environment. As on the node, this ends its schedule. */
 export function switchDraft({ base, mine }: Draft, enabled: boolean): void {
   const name = environment.peek()
-  const isRestored = servedIn(base, name, Date.now()).enabled === enabled
+  const isRestored = servedIn(base, name, clusterNow()).enabled === enabled
   const parts = isRestored ? partsOf(base) : new Map([[pathIn(name, 'enabled'), enabled]])
   const switches = ['enabled', 'switchSchedule'].map((part) => pathIn(name, part))
   reviseIfChanged(

@@ -2,6 +2,7 @@ import { signal } from '@preact/signals'
 import { environmentsAffected } from '../../authoring/edits/affected.ts'
 import { withPart } from '../../authoring/edits/merge-edits.ts'
 import { pathIn } from '../../authoring/edits/parts.ts'
+import { clusterNow } from '../../base/cluster-clock.ts'
 import { patchIn, settingsIn } from '../../evaluation/model/effective-settings.ts'
 import { pathOf } from '../api/client.ts'
 import type { Flag, Serve } from '../api/types.ts'
@@ -60,7 +61,7 @@ export async function flip(
     if (travel) lastWrite.value = { ...travel, switched: { environment, enabled } }
     const version = travel?.version
     const isExplained = reason !== undefined || version === undefined
-    const next = settingsIn(flag, environment).switchSchedule.find(({ at }) => Date.parse(at) > Date.now())
+    const next = settingsIn(flag, environment).switchSchedule.find(({ at }) => Date.parse(at) > clusterNow())
     const ended = next ? texts.switchOff.scheduleEnded(exactTime(next.at)) : ''
     showWritten(text(flag.key, names.length > 0 ? names : [environment]) + ended, {
       ...(!isExplained && { explain: (given) => void explain(flag, version, given) }),

@@ -1,4 +1,5 @@
 import { computed, signal } from '@preact/signals'
+import { clusterNow } from '../../base/cluster-clock.ts'
 import { get, nodeUrl, noteLoad } from '../api/client.ts'
 import type { Member, MeshView } from '../api/types.ts'
 
@@ -79,7 +80,7 @@ async function look(): Promise<void> {
 function take(seen: MeshView): void {
   mesh.value = seen
   if (nodeUrl.peek() === '') home.value = seen.self
-  cutOffSince.value = seen.isolated ? (cutOffSince.peek() ?? new Date(Date.now() - quietMsOf(seen))) : undefined
+  cutOffSince.value = seen.isolated ? (cutOffSince.peek() ?? new Date(clusterNow() - quietMsOf(seen))) : undefined
 }
 
 /** Returns the milliseconds since the last other node failed. */

@@ -35,7 +35,7 @@ export const changesTexts = {
   now: {
     stops: 'Stopped flags',
     releases: 'Running releases',
-    proposals: 'Waiting proposals',
+    proposals: 'Pending proposals',
     none: 'None in any namespace',
     showAll: (count: number) => `Show all ${count}`,
     count: (count: number, hours: number, hasMore: boolean) =>

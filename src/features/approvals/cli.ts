@@ -1,5 +1,6 @@
 import { type Command, Option } from 'commander'
 import { scheduleLines } from '../../authoring/description/schedule-lines.ts'
+import { clusterNow } from '../../base/cluster-clock.ts'
 import { printable } from '../../base/text/printable.ts'
 import { personPrefix } from '../../catalog/audit-log/log-entry.ts'
 import { CommandError } from '../../cli/command-error.ts'
@@ -158,7 +159,7 @@ function proposalsTable(proposals: readonly Proposal[]): string {
         changes.length > 3 ? `${changes.length} flags and segments` : changes.map(({ key }) => key).join(),
         [...new Set(environments.map(({ environment }) => environment))].join(),
         reason,
-        `${ago(Date.now() - Date.parse(createdAt))} by ${author.name}`,
+        `${ago(clusterNow() - Date.parse(createdAt))} by ${author.name}`,
       ]),
     ],
     'No proposal is open.',
@@ -172,7 +173,7 @@ function complete(change: Proposal['changes'][number]) {
 
 /** Describes the schedules that a proposal adds, as `release` does. */
 function plansOf(proposal: Proposal): readonly string[] {
-  const start = { label: 'after the approval', atMs: Date.now() }
+  const start = { label: 'after the approval', atMs: clusterNow() }
   return changedFlags(proposal)
     .filter((change) => addsSteps(change, 0))
     .map(({ after, environment }) =>

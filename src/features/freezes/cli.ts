@@ -1,6 +1,7 @@
 import type { Command } from 'commander'
 import { pathOf } from '../../cli/connection/api-client.ts'
-import { absoluteTime, addConnectionOptions, reasonOption, type Start } from '../../cli/connection/session.ts'
+import { addConnectionOptions, reasonOption, type Start } from '../../cli/connection/session.ts'
+import { parseTime } from '../../cli/input/time-options.ts'
 import { restrictedPlace } from '../../cli/output/change-text.ts'
 import { formatTable } from '../../cli/output/table.ts'
 import { UsageError } from '../../config/option-parser.ts'
@@ -19,8 +20,8 @@ export function addFreezeCommand(program: Command, start: Start): void {
     .command('freeze')
     .description('block changes to an environment for a period, or list the frozen environments')
     .argument('[environment]', 'such as production')
-    .option('--until <time>', 'when the freeze ends, such as 2027-12-01T00:00:00Z or +3d', absoluteTime)
-    .option('--from <time>', 'start (default: now)', absoluteTime)
+    .option('--until <time>', 'when the freeze ends, such as 2027-12-01T00:00:00Z or +3d', parseTime)
+    .option('--from <time>', 'start (default: now)', parseTime)
     .option('--remove', 'allow changes again')
     .addOption(reasonOption())
   addConnectionOptions(command, 'mesh').action(
@@ -41,7 +42,7 @@ export function addFreezeCommand(program: Command, start: Start): void {
       await print(
         made,
         () =>
-          `${restrictedPlace(made)} accepts no changes from ${made.from} until ${made.until}, except turning flags off and pausing releases.\n`,
+          `${restrictedPlace(made)} is frozen from ${made.from} until ${made.until}. You can still turn flags off and pause releases.\n`,
       )
     }),
   )

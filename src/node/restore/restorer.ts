@@ -143,7 +143,9 @@ export class Restorer {
     const { values, tombstones } = rules.size()
     if (present === values + tombstones) return missing
     if (isRepeat && (await this.#hasOnlyResumedReleases(plan))) return 0
-    throw hasData(`The cluster already has data${isRepeat ? ': this backup, and later changes' : ''}.`)
+    throw hasData(
+      `The cluster already has data${isRepeat ? ': this backup was restored earlier, and changes have been made since' : ''}.`,
+    )
   }
 
   /** A restored cluster resumes its releases within seconds, which must not make a retry fail. */

@@ -1,10 +1,12 @@
 import { type Command, Option } from 'commander'
 import type { Warning } from '../../../authoring/warnings/warnings.ts'
+import { clusterNow } from '../../../base/cluster-clock.ts'
 import { alertActions, keyRoles } from '../../../catalog/access/api-keys.ts'
 import type { ApiResponse } from '../../../schemas/responses.ts'
 import { pathOf } from '../../connection/api-client.ts'
-import { absoluteTime, addConnectionOptions, parseCount, type Start } from '../../connection/session.ts'
+import { addConnectionOptions, parseCount, type Start } from '../../connection/session.ts'
 import { readText } from '../../input/text-file.ts'
+import { parseTime } from '../../input/time-options.ts'
 import { ago } from '../../output/ago.ts'
 import { formatList } from '../../output/table.ts'
 
@@ -57,7 +59,7 @@ export function addKeyCommands(program: Command, start: Start): void {
       '--reviewed',
       'let the key skip approvals, because its changes are reviewed elsewhere, such as in pull requests',
     )
-    .option('--expires <time>', 'when the key expires, such as 2027-01-31T00:00:00Z or +90d', absoluteTime)
+    .option('--expires <time>', 'when the key expires, such as 2027-01-31T00:00:00Z or +90d', parseTime)
     .option(
       '--secret-file <path>',
       'read the secret from this file (- for stdin), for example to keep a token that your apps already use',
@@ -112,8 +114,8 @@ const countedMs = 90 * 86_400_000
 
 /** Returns when a key was last used. Nodes remember this for 90 days. */
 function lastUseOf({ createdAt, lastUsedAt }: Pick<Key, 'createdAt' | 'lastUsedAt'>): string {
-  if (lastUsedAt !== undefined) return ago(Date.now() - Date.parse(lastUsedAt))
-  return Date.now() - Date.parse(createdAt) < countedMs ? 'never' : 'not in 90 days'
+  if (lastUsedAt !== undefined) return ago(clusterNow() - Date.parse(lastUsedAt))
+  return clusterNow() - Date.parse(createdAt) < countedMs ? 'never' : 'not in 90 days'
 }
 
 /** Returns a role, and whether changes with it need no approval. */

@@ -3,13 +3,13 @@ import { changeVerb, environmentOfEntry } from '../../../authoring/description/e
 import { environmentsAffected } from '../../../authoring/edits/affected.ts'
 import { UsageError } from '../../../config/option-parser.ts'
 import type { FlagDefinition } from '../../../evaluation/model/model.ts'
-import { parseDuration } from '../../../evaluation/model/relative-time.ts'
 import { stepsMs } from '../../../evaluation/model/served.ts'
 import type { ApiResponse } from '../../../schemas/responses.ts'
 import type { ApiClient } from '../../connection/api-client.ts'
 import { warnOfUnknownEnvironment } from '../../connection/read-environments.ts'
 import { readNodeNames } from '../../connection/read-node-names.ts'
-import { absoluteTime, addConnectionOptions, type Start } from '../../connection/session.ts'
+import { addConnectionOptions, type Start } from '../../connection/session.ts'
+import { parseEarlier } from '../../input/time-options.ts'
 import { entryDetails } from '../../output/entry-details.ts'
 import { formatLog } from '../../output/table.ts'
 import { saveAudit, verifySavedAudit } from './saved-audit.ts'
@@ -38,9 +38,9 @@ export function addAuditCommands(program: Command, start: Start): void {
     .option('--key <key>', 'only this flag, segment or API key')
     .option('--actor <name>', 'only changes made with this API key (ID or name)')
     .option('-e, --environment <name>', 'only changes that affect this environment')
-    .addOption(new Option('--since <time>', 'only the last 30m, 1h or 7d').conflicts('from'))
-    .option('--from <time>', 'start time, such as 2026-01-31T00:00:00Z')
-    .option('--to <time>', 'end time')
+    .addOption(new Option('--since <time>', 'only the last 30m, 1h or 7d').argParser(parseEarlier).conflicts('from'))
+    .option('--from <time>', 'start time, such as 2026-01-31T00:00:00Z', parseEarlier)
+    .option('--to <time>', 'end time', parseEarlier)
     .option('--limit <number>', 'maximum number of entries', '100')
   addConnectionOptions(audit, 'namespaces').action(
     start(async (session, options: AuditOptions) => {
@@ -48,13 +48,15 @@ export function addAuditCommands(program: Command, start: Start): void {
       // Only the option selects an environment. Scripts that set FLAGS_ENVIRONMENT have always received all changes.
       const { limit, key, actor, environment } = options
       if (!/^[1-9]\d{0,8}$/.test(limit)) throw new UsageError(`--limit must be a positive whole number, not ${limit}.`)
-      const [from, to] = [options.since ?? options.from, options.to].map(pastTime)
+      const { since, from = since, to } = options
       if (environment !== undefined) await warnOfUnknownEnvironment(session, environment)
       const isAsked = (entry: Entry) => environment === undefined || affects(entry, environment)
       const { entries, hasMore } = await collect(api, { namespace, key, actor, from, to }, Number(limit), isAsked)
       const nameOf = await readNodeNames(session)
       const isFiltered = [key, actor, environment, from, to].some((filter) => filter !== undefined)
-      const empty = isFiltered ? 'No change matches.' : 'Nothing has changed yet. Create a flag: flags-mesh create KEY'
+      const empty = isFiltered
+        ? 'No matching changes.'
+        : 'Nothing has changed yet. Create a flag: flags-mesh create KEY'
       await print({ entries }, () => (entries.length > 0 ? tableOf(entries, nameOf, terminal.columns) : `${empty}\n`))
       if (hasMore) warn(`these are the newest ${limit} changes: for earlier ones, set --limit or --to`)
     }),
@@ -75,11 +77,6 @@ export function addAuditCommands(program: Command, start: Start): void {
       files.length > 0 ? verifySavedAudit(session, files) : verifyAudit(session),
     ),
   )
-}
-
-/** Converts `1h` and `-1h` to the time an hour ago. Leaves dates to the node. */
-function pastTime(text: string | undefined): string | undefined {
-  return text && absoluteTime(parseDuration(text) === undefined ? text : `-${text}`)
 }
 
 /** Returns whether a change can alter what users get in an environment, or the rules for changing it. */

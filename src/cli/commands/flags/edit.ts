@@ -1,5 +1,6 @@
 import { type Command, Option } from 'commander'
 import { describeShares, percentText, subjectsText } from '../../../authoring/description/settings-text.ts'
+import { clusterNow } from '../../../base/cluster-clock.ts'
 import { parseList } from '../../../base/text/list-text.ts'
 import { printable } from '../../../base/text/printable.ts'
 import { UsageError } from '../../../config/option-parser.ts'
@@ -19,14 +20,9 @@ import { weightWithoutSubject } from '../../../evaluation/model/without-subject.
 import { CommandError, RejectedError } from '../../command-error.ts'
 import { pathOf } from '../../connection/api-client.ts'
 import { flagsNamed } from '../../connection/read-pages.ts'
-import {
-  addConnectionOptions,
-  formerYesOption,
-  parseLater,
-  reasonOption,
-  type Start,
-} from '../../connection/session.ts'
+import { addConnectionOptions, formerYesOption, reasonOption, type Start } from '../../connection/session.ts'
 import { multipleValues, splitSetting, variationValue, type Warn } from '../../input/patch-from.ts'
+import { parseLater } from '../../input/time-options.ts'
 import { endedSchedule, placeOf, timeOf } from '../../output/change-text.ts'
 import { warningsOf } from '../../output/warnings-of.ts'
 
@@ -103,7 +99,7 @@ export function addRolloutCommand(program: Command, start: Start): void {
 function rolloutText(flag: FlagDefinition, environment = 'default', at?: string): string {
   const rollout = rolloutIn(flag, environment)
   const { bucketBy = 'targetingKey', coverage = bucketsCount } = rollout ?? {}
-  const { weights } = servedIn(flag, environment, at === undefined ? Date.now() : Date.parse(at))
+  const { weights } = servedIn(flag, environment, at === undefined ? clusterNow() : Date.parse(at))
   const shares = describeShares(flag, weights)
   const subjects = subjectsText(rollout && { rollout })
   const counted = shares.endsWith('%') || subjects !== 'users' ? ` of ${subjects}` : ''

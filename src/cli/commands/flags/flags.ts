@@ -1,4 +1,5 @@
 import { type Command, Option } from 'commander'
+import { clusterNow } from '../../../base/cluster-clock.ts'
 import { columnsOf, printable } from '../../../base/text/printable.ts'
 import type { Flag } from '../../../evaluation/model/model.ts'
 import { pathOf } from '../../connection/api-client.ts'
@@ -123,7 +124,7 @@ function tableWith(flags: readonly Flag[], shown: readonly string[]): string {
       ...shown.map((name) => describeState(flag, name)),
       flag.owner ?? '',
       (flag.tags ?? []).join(),
-      `${ago(Date.now() - Date.parse(flag.updatedAt))}${flag.updatedBy ? ` by ${flag.updatedBy}` : ''}`,
+      `${ago(clusterNow() - Date.parse(flag.updatedAt))}${flag.updatedBy ? ` by ${flag.updatedBy}` : ''}`,
     ]),
   ])
 }

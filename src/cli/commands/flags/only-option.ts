@@ -2,6 +2,7 @@ import { Option } from 'commander'
 import { rolloutOf } from '../../../authoring/edits/keep-hashes.ts'
 import { serveOthersOff, servesOnly } from '../../../authoring/edits/only-targeted.ts'
 import { hasStepsLeft } from '../../../authoring/releases/states.ts'
+import { clusterNow } from '../../../base/cluster-clock.ts'
 import { defaultEnvironment, settingsIn } from '../../../evaluation/model/effective-settings.ts'
 import type { Flag, Targeting } from '../../../evaluation/model/model.ts'
 import { CommandError } from '../../command-error.ts'
@@ -33,11 +34,11 @@ export function patchOthers(
   if (only) {
     const rollout = rolloutOf(targeting.fallthrough)
     // The node warns about guarded releases.
-    if (rollout && !rollout.guards?.length && hasStepsLeft(rollout, Date.now()))
+    if (rollout && !rollout.guards?.length && hasStepsLeft(rollout, clusterNow()))
       warn('--only cancels the scheduled steps of the rollout')
     return { fallthrough }
   }
-  if (servesOnly(serve, { ...targeting, rules: targeting.rules?.slice(place) }, Date.now())) {
+  if (servesOnly(serve, { ...targeting, rules: targeting.rules?.slice(place) }, clusterNow())) {
     const advice = canLeaveOff ? '. Use --only to leave them off' : ''
     warn(`this makes no difference, because everyone else also gets ${serve} while ${flag.key} is on${advice}`)
   }

@@ -1,4 +1,5 @@
 import { type Command, Option } from 'commander'
+import { clusterNow } from '../../../base/cluster-clock.ts'
 import { peerWaitMs } from '../../../base/limits.ts'
 import { isOnAt } from '../../../evaluation/compile/time/schedule.ts'
 import { defaultEnvironment, environmentsWith, settingsIn } from '../../../evaluation/model/effective-settings.ts'
@@ -8,13 +9,8 @@ import { CommandError } from '../../command-error.ts'
 import { editFlags } from '../../connection/edit-flags.ts'
 import { followRenames } from '../../connection/follow-renames.ts'
 import { readHeldStops, stopSentence } from '../../connection/read-stops.ts'
-import {
-  addConnectionOptions,
-  formerYesOption,
-  parseLater,
-  type Session,
-  type Start,
-} from '../../connection/session.ts'
+import { addConnectionOptions, formerYesOption, type Session, type Start } from '../../connection/session.ts'
+import { parseLater } from '../../input/time-options.ts'
 import { utcTime } from '../../output/ago.ts'
 import { endedSchedule } from '../../output/change-text.ts'
 import { type EditOptions, editing, patch } from './patch.ts'
@@ -92,7 +88,7 @@ async function checkEndedStops(session: Session, flags: readonly Flag[], started
       throw new CommandError(
         `${stopSentence(stop)} That happened after this command started, so nothing was changed. To override it, run the command again.`,
       )
-    return ` It had been stopped: ${stopText(stop, utcTime(stop.at))}.`
+    return ` ${flags.length > 1 ? flag.key : 'It'} had been stopped: ${stopText(stop, utcTime(stop.at))}.`
   })
   return texts.join('')
 }
@@ -108,7 +104,7 @@ function isDefault(environment: string | undefined): boolean {
 /** True if an environment keeps the other state after a change of `default`. */
 function differsSomewhere(flag: Flag, enabled: boolean): boolean {
   return environmentsWith(flag, 'enabled', 'switchSchedule').some(
-    (name) => isOnAt(settingsIn(flag, name), Date.now()) !== enabled,
+    (name) => isOnAt(settingsIn(flag, name), clusterNow()) !== enabled,
   )
 }
 

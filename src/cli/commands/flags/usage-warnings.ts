@@ -1,4 +1,5 @@
 import { counted, listed } from '../../../authoring/description/words.ts'
+import { clusterNow } from '../../../base/cluster-clock.ts'
 import { pathOf } from '../../connection/api-client.ts'
 import { readOptional } from '../../connection/read-optional.ts'
 import { resolveNamespace } from '../../connection/resolve-namespace.ts'
@@ -19,7 +20,7 @@ const dayMs = 86_400_000
 export async function usageWarnings(session: Session, keys: readonly string[]): Promise<readonly string[]> {
   const { namespace } = session
   const used = keys.length > detailedMax ? await usedKeys(session, keys) : keys
-  const query = { namespace, by: 'environment', from: new Date(Date.now() - dayMs).toISOString() }
+  const query = { namespace, by: 'environment', from: new Date(clusterNow() - dayMs).toISOString() }
   const warnings: string[] = []
   for (const key of used.slice(0, detailedMax)) {
     const usage = await readOptional<Usage>(session, `the usage of ${key}`, pathOf('flags', key, 'usage'), query)

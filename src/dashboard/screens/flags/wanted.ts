@@ -1,4 +1,5 @@
 import { computed, effect, signal } from '@preact/signals'
+import { clusterNow } from '../../../base/cluster-clock.ts'
 import { servedIn } from '../../../evaluation/model/served.ts'
 import type { Flag } from '../../api/types.ts'
 import { clear, createFlagFilter, fits, isSet } from '../../state/flag-filter.ts'
@@ -54,5 +55,5 @@ export const changedSince = computed(() => {
 function isWanted(flag: Flag): boolean {
   if (!fits(wanted, flag)) return false
   if (wanted.state.value === '') return true
-  return servedIn(flag, environment.value, Date.now()).enabled === (wanted.state.value === 'on')
+  return servedIn(flag, environment.value, clusterNow()).enabled === (wanted.state.value === 'on')
 }

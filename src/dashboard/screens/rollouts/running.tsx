@@ -1,5 +1,6 @@
 import { useState } from 'preact/hooks'
 import { describeShares } from '../../../authoring/description/settings-text.ts'
+import { clusterNow } from '../../../base/cluster-clock.ts'
 import { patchIn } from '../../../evaluation/model/effective-settings.ts'
 import { nextStepPatch, pausePatch } from '../../../evaluation/model/pending-steps.ts'
 import { type Running, weightsOf } from '../../../evaluation/model/served.ts'
@@ -36,7 +37,7 @@ export function Steps({ running }: { readonly running: Running }) {
   const affected = environmentsServed(flag, name, { rollout: { ...rollout, weights: next.weights, schedule: [] } })
   const production = affected.filter(isProduction)
   function pause(): void {
-    const weights = weightsOf({ rollout }, Date.now())
+    const weights = weightsOf({ rollout }, clusterNow())
     void hold(pausePatch(rollout, weights), weights, t.paused, t.pausedAt)
   }
   return (

@@ -1,5 +1,6 @@
 import { useEffect, useState } from 'preact/hooks'
 import { useLocation } from 'preact-iso/router'
+import { clusterNow } from '../../../base/cluster-clock.ts'
 import { SelectField, TextField } from '../../components/fields.tsx'
 import { exactTime } from '../../components/format.ts'
 import { Screen } from '../../components/layout.tsx'
@@ -109,7 +110,7 @@ async function look(asked: Question, namespace: string, environment: string): Pr
   const { user, versus, time } = asked
   const keys = [...flags.peek().keys()]
   const isPlace = versus.startsWith('/')
-  const atMs = versus === 'time' ? Date.parse(time) : Date.now() - Number(versus) * hourMs
+  const atMs = versus === 'time' ? Date.parse(time) : clusterNow() - Number(versus) * hourMs
   const other = isPlace ? { environment: versus.slice(1) } : { environment, at: new Date(atMs).toISOString() }
   const [now, before] = await Promise.all([
     resultsFor(user, keys, { namespace, environment }),

@@ -2,6 +2,7 @@ import { useEffect, useState } from 'preact/hooks'
 import { useRoute } from 'preact-iso/router'
 import { scheduleLines } from '../../../authoring/description/schedule-lines.ts'
 import { environmentsAffected } from '../../../authoring/edits/affected.ts'
+import { clusterNow } from '../../../base/cluster-clock.ts'
 import { ask, type Options, Problem } from '../../../dashboard/api/client.ts'
 import type { Flag, Proposal } from '../../../dashboard/api/types.ts'
 import { issueWords } from '../../../dashboard/changes/issue-words.ts'
@@ -172,7 +173,7 @@ function ChangedSince({ change: { kind, namespace: at, key, before } }: { readon
 function showApplied({ changes, environments }: Proposal, version: string): void {
   const [change]: readonly PlannedOne[] = changes
   const after = change?.kind === 'flag' ? (change.after as Flag | undefined) : undefined
-  const words = after && environments.map(({ environment }) => servedWords(after, environment, Date.now())).join('. ')
+  const words = after && environments.map(({ environment }) => servedWords(after, environment, clusterNow())).join('. ')
   show({
     text: words || t.states.applied,
     undo: () => void undoWrite({ version }),

@@ -3,6 +3,7 @@ import { describeNextStep } from '../../../authoring/description/settings-text.t
 import { listed } from '../../../authoring/description/words.ts'
 import { environmentsAffected } from '../../../authoring/edits/affected.ts'
 import type { Warning } from '../../../authoring/warnings/warning.ts'
+import { clusterNow } from '../../../base/cluster-clock.ts'
 import { parseList } from '../../../base/text/list-text.ts'
 import { isOnIn } from '../../../catalog/writes/protected-effects.ts'
 import { CommandError, RejectedError } from '../../../cli/command-error.ts'
@@ -129,7 +130,7 @@ async function runRelease(session: Session, named: string, options: ReleaseOptio
   }
   const planNow = () => {
     try {
-      return planRelease(flag, request, Date.now())
+      return planRelease(flag, request, clusterNow())
     } catch (error) {
       if (!(error instanceof ReleaseError)) throw error
       const option = error.setting ? ` Use --${error.setting}.` : ''
@@ -140,7 +141,7 @@ async function runRelease(session: Session, named: string, options: ReleaseOptio
   const text = await describePlan(session, { flag, environment }, plan.patch, plan.flag)
   if (options.dryRun) await print(planJson(plan, environment), () => text)
   else terminal.err(text)
-  const replaced = describeNextStep(flag, environment, Date.now(), utcTime)
+  const replaced = describeNextStep(flag, environment, clusterNow(), utcTime)
   if (replaced !== undefined) warn(`this plan replaces the schedule of ${key}, whose next step is ${replaced}`)
   if (options.resume && !steps && !formerPace(log, environment, plan.variation))
     warn('the history has no earlier steps, so the plan uses the default ones. Choose others with --steps')
@@ -165,9 +166,9 @@ async function runRelease(session: Session, named: string, options: ReleaseOptio
 
 async function takeNextStep(session: Session, place: RolloutPlace, { dryRun, reason }: ReleaseOptions): Promise<void> {
   const { flag, environment } = place
-  const [running] = runningIn([flag], environment, Date.now())
+  const [running] = runningIn([flag], environment, clusterNow())
   if (!running?.next) throw new CommandError(`${flag.key} has no running release with a next step in ${environment}.`)
-  const patch = patchIn(environment, nextStepPatch(running.rollout, Date.now()))
+  const patch = patchIn(environment, nextStepPatch(running.rollout, clusterNow()))
   if (dryRun) {
     const text = await describePlan(session, place, patch)
     return session.print({ key: flag.key, environment, patch }, () => text)
@@ -192,7 +193,7 @@ async function describePlan(session: Session, place: RolloutPlace, patch: object
   const after = report?.changes?.[0]?.after ?? expected ?? flag
   const others = environmentsAffected(flag, after, await environmentNames(session))
   const names = new Set([environment, ...others.filter((name) => isOnIn(after, name))])
-  const plans = Map.groupBy(names, (name) => JSON.stringify(planLines(after, name, Date.now(), utcTime)))
+  const plans = Map.groupBy(names, (name) => JSON.stringify(planLines(after, name, clusterNow(), utcTime)))
   return Array.from(plans, ([lines, equal]) => formatPlan(flag.key, listed(equal), JSON.parse(lines))).join('')
 }
 

@@ -2,6 +2,7 @@ import type { Command } from 'commander'
 import { describeNextStep, describeSettings, describeShares } from '../../../authoring/description/settings-text.ts'
 import { findRelease } from '../../../authoring/releases/plan.ts'
 import { releaseState } from '../../../authoring/releases/states.ts'
+import { clusterNow } from '../../../base/cluster-clock.ts'
 import { printable } from '../../../base/text/printable.ts'
 import { environmentNames, warnOfUnknownEnvironment } from '../../../cli/connection/read-environments.ts'
 import { readAvailable } from '../../../cli/connection/read-optional.ts'
@@ -57,7 +58,7 @@ async function rolloutsIn(session: Session, flags: ReadonlyMap<string, Flag>, en
     requireHeldStops({ ...session, environment }),
     readAvailable<{ readonly rollouts: readonly GuardedRollout[] }>(api, '/guards', { namespace, environment }),
   ])
-  const nowMs = Date.now()
+  const nowMs = clusterNow()
   const running = runningIn(flags.values(), environment, nowMs).map(({ flag }) => flag.key)
   return [...new Set([...stops.map(({ key }) => key), ...running])].flatMap((key): readonly ListedRollout[] => {
     const flag = flags.get(key)
@@ -81,7 +82,7 @@ function describeRollouts(listed: readonly ListedRollout[], flags: ReadonlyMap<s
       const { key, environment } = rollout
       const flag = flags.get(key) as Flag
       const next = nextText(flag, rollout)
-      return [key, environment, describeSettings(flag, environment, Date.now()), next, guardsText(rollout)]
+      return [key, environment, describeSettings(flag, environment, clusterNow()), next, guardsText(rollout)]
     })
   const stops = listed.flatMap(({ key, environment, stop }) => {
     if (!stop) return []
@@ -103,12 +104,12 @@ function describeRollouts(listed: readonly ListedRollout[], flags: ReadonlyMap<s
 
 function nextText(flag: Flag, { environment, next, stop, waiting }: ListedRollout): string {
   if (stop) return 'stopped'
-  if (next && waiting) return `${describeShares(flag, next.weights)} ${waitingText(waiting, Date.now(), utcTime)}`
-  const state = releaseState(flag, environment, Date.now())
+  if (next && waiting) return `${describeShares(flag, next.weights)} ${waitingText(waiting, clusterNow(), utcTime)}`
+  const state = releaseState(flag, environment, clusterNow())
   if (rolloutIn(flag, environment)?.release?.afterOutage)
     return 'on hold until all nodes are back (see members and forget)'
   if (state === 'suspended') return 'on hold until the rollout is served again'
-  return describeNextStep(flag, environment, Date.now(), utcTime) ?? (state === 'paused' ? 'none (paused)' : 'none')
+  return describeNextStep(flag, environment, clusterNow(), utcTime) ?? (state === 'paused' ? 'none (paused)' : 'none')
 }
 
 function guardsText({ guards = [], stop }: ListedRollout): string {

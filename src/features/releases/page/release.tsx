@@ -2,6 +2,7 @@ import { useState } from 'preact/hooks'
 import { intervalText } from '../../../authoring/description/wait-text.ts'
 import { environmentsAffected } from '../../../authoring/edits/affected.ts'
 import { releaseState } from '../../../authoring/releases/states.ts'
+import { clusterNow } from '../../../base/cluster-clock.ts'
 import type { Flag } from '../../../dashboard/api/types.ts'
 import { Button } from '../../../dashboard/components/button.tsx'
 import { SelectField, TextField } from '../../../dashboard/components/fields.tsx'
@@ -75,7 +76,7 @@ function ReleaseButton({ label, ...release }: ReleaseProps & { readonly label: s
 /** Asks for the steps and the guard of a release, and shows the resulting plan. */
 function ReleaseDialog({ flag, environment, onClose }: ReleaseProps & { readonly onClose: () => void }) {
   const names = Object.keys(flag.variations)
-  const [variation, setVariation] = useState(defaultVariation(flag, environment, Date.now()) ?? '')
+  const [variation, setVariation] = useState(defaultVariation(flag, environment, clusterNow()) ?? '')
   const [typedSteps, setSteps] = useState<string>()
   const [chosenEveryMs, setEveryMs] = useState<number>()
   const [chosenMinUsers, setMinUsers] = useState<number>()
@@ -172,7 +173,7 @@ function planOf(flag: Flag, typedSteps: string, request: Omit<ReleaseRequest, 's
   const steps = (typedSteps.match(/[^\s,;%]+/g) ?? []).map(parsePercentage)
   if (!steps.every((step) => step !== undefined)) return t.noSteps
   try {
-    return planRelease(flag, { ...request, steps }, Date.now())
+    return planRelease(flag, { ...request, steps }, clusterNow())
   } catch (error) {
     if (error instanceof ReleaseError) return error.message
     throw error

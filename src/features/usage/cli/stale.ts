@@ -1,4 +1,5 @@
 import type { Command } from 'commander'
+import { clusterNow } from '../../../base/cluster-clock.ts'
 import { shellWord } from '../../../base/text/shell-word.ts'
 import { CommandError } from '../../../cli/command-error.ts'
 import { addConnectionOptions, type Start, scopeOptions } from '../../../cli/connection/session.ts'
@@ -86,7 +87,7 @@ function describe(report: StaleReport, find: FindSource | undefined): string {
     'NEXT STEP',
   ]
   const table = formatTable([head, ...rows])
-  const isYoung = Date.parse(countedSince) > Date.now() - days * 86_400_000
+  const isYoung = Date.parse(countedSince) > clusterNow() - days * 86_400_000
   const notice = [
     isYoung ? `Evaluations have been counted only since ${countedSince}. Try a lower --days.\n` : '',
     skipped ? `Not checked: ${skipped.join(', ')}. That takes read access to every environment there.\n` : '',

@@ -1,4 +1,5 @@
 import type { Command } from 'commander'
+import { clusterNow } from '../../../base/cluster-clock.ts'
 import { printable } from '../../../base/text/printable.ts'
 import { pathOf } from '../../../cli/connection/api-client.ts'
 import { addConnectionOptions, parseCount, type Start } from '../../../cli/connection/session.ts'
@@ -21,7 +22,8 @@ export function addUsageCommand(program: Command, start: Start): void {
     start(async ({ api, namespace, environment, print }, key: string, { days }: { readonly days: number }) => {
       const path = pathOf('flags', key, 'usage')
       if (days === 0) throw new UsageError('--days must be at least 1.')
-      const from = new Date(Math.max(0, Date.now() - days * dayMs)).toISOString()
+      await api.readClock()
+      const from = new Date(Math.max(0, clusterNow() - days * dayMs)).toISOString()
       const response = await api.request({ method: 'GET', path, query: { namespace, environment, from } })
       await print(response, () => describeUsage(response as FlagUsage, days))
     }),

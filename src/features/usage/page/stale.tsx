@@ -1,5 +1,6 @@
 import { signal } from '@preact/signals'
 import { useState } from 'preact/hooks'
+import { clusterNow } from '../../../base/cluster-clock.ts'
 import { Button } from '../../../dashboard/components/button.tsx'
 import { Filter, FilterBar } from '../../../dashboard/components/filter-bar.tsx'
 import { ago, dayOrTime } from '../../../dashboard/components/format.ts'
@@ -56,7 +57,7 @@ export function StaleScreen() {
 /** Explains an empty list, because evaluations before the start of the count are unknown. */
 function None({ countedSince, days }: { readonly countedSince: string; readonly days: number }) {
   const sinceMs = Date.parse(countedSince)
-  const isKnown = sinceMs <= Date.now() - days * 86_400_000
+  const isKnown = sinceMs <= clusterNow() - days * 86_400_000
   return isKnown ? (
     <Empty icon="stale" heading={t.emptyHeading} text={t.emptyText(days)} />
   ) : (

@@ -1,5 +1,6 @@
 import type { ComponentChildren } from 'preact'
 import { useState } from 'preact/hooks'
+import { clusterNow } from '../../../../base/cluster-clock.ts'
 import { settingsIn } from '../../../../evaluation/model/effective-settings.ts'
 import { offOf, onOf, rolledOut, servedIn } from '../../../../evaluation/model/served.ts'
 import type { Flag, Rollout, ScheduleStep, Weight } from '../../../api/types.ts'
@@ -157,7 +158,7 @@ const usualShares = [1_000, 2_500, 5_000]
 
 /** Suggests the next usual share, a day after the last step. */
 function NewStep({ after, share: last, onAdd }: NewStepProps) {
-  const [at, setAt] = useState(() => localTime((after ? Date.parse(after) : Date.now()) + dayMs))
+  const [at, setAt] = useState(() => localTime((after ? Date.parse(after) : clusterNow()) + dayMs))
   const [share, setShare] = useState(usualShares.find((one) => one > last) ?? 10_000)
   return (
     <div class="fields">
@@ -182,7 +183,7 @@ function localTime(atMs: number): string {
 
 /** Returns the current state as a rollout, to add steps to it. A flag that is off starts at 0 %. */
 function rolloutOf(flag: Flag): Rollout {
-  const served = servedIn(flag, environment.value, Date.now())
+  const served = servedIn(flag, environment.value, clusterNow())
   const share = served.enabled ? (rolledOut(flag, served) ?? 0) : 0
   return {
     weights: [

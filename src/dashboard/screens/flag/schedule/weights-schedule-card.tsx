@@ -1,4 +1,5 @@
 import { useState } from 'preact/hooks'
+import { clusterNow } from '../../../../base/cluster-clock.ts'
 import { settingsIn } from '../../../../evaluation/model/effective-settings.ts'
 import { servedIn } from '../../../../evaluation/model/served.ts'
 import type { Flag, ScheduleStep, Weight } from '../../../api/types.ts'
@@ -21,7 +22,7 @@ export function WeightsScheduleCard({ flag, isNew }: { readonly flag: Flag; read
   const rollout =
     fallthrough && 'rollout' in fallthrough
       ? fallthrough.rollout
-      : { weights: allWeights(flag, servedIn(flag, environment.value, Date.now()).weights) }
+      : { weights: allWeights(flag, servedIn(flag, environment.value, clusterNow()).weights) }
   const steps = rollout.schedule ?? []
   if (steps.length === 0 && !isNew) return null
   const set = (next: readonly ScheduleStep[]) => setSchedule(rollout, next)

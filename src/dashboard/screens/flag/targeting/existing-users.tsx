@@ -1,4 +1,5 @@
 import { useState } from 'preact/hooks'
+import { clusterNow } from '../../../../base/cluster-clock.ts'
 import { settingsIn } from '../../../../evaluation/model/effective-settings.ts'
 import {
   assignedAttribute,
@@ -22,7 +23,7 @@ export function ExistingUsers({ flag, stored }: { readonly flag: Flag; readonly 
   const name = environment.value
   const { targeting } = settingsIn(stored, name)
   const { rules = [] } = settingsIn(flag, name).targeting
-  const nowMs = Date.now()
+  const nowMs = clusterNow()
   const { enabled, weights } = servedIn(stored, name, nowMs)
   const former = { flag, targeting: { ...targeting, rules }, weights }
   const held = new Set(targeting.rules?.map(({ id }) => id))

@@ -1,3 +1,4 @@
+import { clusterNow } from '../../../../base/cluster-clock.ts'
 import { settingsIn } from '../../../../evaluation/model/effective-settings.ts'
 import { onOf, rolledOut, servedIn } from '../../../../evaluation/model/served.ts'
 import { percentageServe } from '../../../../evaluation/model/values/percentage.ts'
@@ -17,8 +18,8 @@ const people = 100
 /** A slider for the default rollout, and 100 circles that each represent 1% of the users. */
 export function RolloutSlider({ flag, stored }: { readonly flag: Flag; readonly stored: Flag }) {
   const name = environment.value
-  const before = servedIn(stored, name, Date.now())
-  const after = servedIn(flag, name, Date.now())
+  const before = servedIn(stored, name, clusterNow())
+  const after = servedIn(flag, name, clusterNow())
   const share = rolledOut(flag, after) ?? 0
   const isOff = !before.enabled && !after.enabled
   // A flag that the draft turns on or off has no users before or after.
