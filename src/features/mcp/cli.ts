@@ -30,7 +30,7 @@ export function addMcpCommand(program: Command, _start: unknown, env: NodeJS.Pro
     const quiet = { ...terminal, err: () => undefined }
     const { serveAgent } = await import('./serve-stdio.ts')
     await serveAgent({
-      api: agentApi(api.url, async () => (await openSession(options, env, quiet)).api),
+      openApi: () => agentApi(api.url, async () => (await openSession(options, env, quiet)).api),
       version: manifest.version,
       readOnly: options.readOnly ?? false,
       defaults: { namespace, environment },
@@ -40,13 +40,15 @@ export function addMcpCommand(program: Command, _start: unknown, env: NodeJS.Pro
 
 type Client = Awaited<ReturnType<typeof openSession>>['api']
 
-/** Opens a client for each request, because agents run for days, and the session of a person ends earlier. */
+/** Opens a client for each tool call, because an agent can outlive its user's session. */
 function agentApi(url: string, open: () => Promise<Client>): AgentApi {
+  let opening: Promise<Client> | undefined
   return {
     url,
     async request({ body, ...asked }) {
       try {
-        const client = await open()
+        opening ??= open()
+        const client = await opening
         const response = await client.open({
           ...asked,
           proposes: false,

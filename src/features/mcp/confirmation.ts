@@ -67,7 +67,7 @@ export async function ask(planned: PlannedWrite, state: string, api: AgentApi): 
     `Enter ${flag} to confirm.`,
   ]
   const message = lines.map(printable).join('\n')
-  const requestedSchema = z.object({ flag: z.string().meta({ title: 'Key of the flag' }) })
+  const requestedSchema = z.object({ flag: z.string().meta({ title: 'Flag key' }) })
   return inputRequired({
     inputRequests: { [question]: inputRequired.elicit({ message, requestedSchema }) },
     requestState: state,

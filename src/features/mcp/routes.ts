@@ -28,8 +28,8 @@ export function mcpRoute(
       if (Array.isArray(request.body)) throw new FlagsError('MALFORMED', 'Send one message per request.')
       const { adminKey = '', meshKeyring = [] } = settings
       signingKeys ??= deriveKeys({ adminKey, meshKeyring }, 'flags-mesh confirmations')
-      const api = createAgentApi(app, request, callers)
-      const deps = { api, version, signingKeys, caller: request.caller?.id ?? '' }
+      const openApi = () => createAgentApi(app, request, callers)
+      const deps = { openApi, version, signingKeys, caller: request.caller?.id ?? '' }
       const headers = Object.entries(request.headers).filter(([name]) => protocolHeaders.test(name))
       const asked = new Request('http://node/mcp', { method: 'POST', headers: headers as [string, string][] })
       // Loaded on the first request, because it takes 0.1 s and 15 MB.

@@ -34,12 +34,12 @@ export function writingTool<Shape extends z.ZodRawShape>(tool: WritingTool<Shape
   return tool as unknown as Tool
 }
 
-export const key = z.string().describe('Key of the flag')
+export const key = z.string().describe('Flag key')
 export const namespace = z.string().optional()
 export const environment = z
   .string()
   .optional()
   .describe('Required for changes if the cluster has declared environments')
-export const reason = z.string().describe('Why, for the history')
+export const reason = z.string().describe('Reason, shown in the history')
 /** A merge patch (RFC 7396) of a flag or of its settings in one environment. */
 export const patch = z.looseObject({})

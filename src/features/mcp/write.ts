@@ -9,6 +9,7 @@ import {
   type ServerContext,
 } from '@modelcontextprotocol/server'
 import { describeSettings } from '../../authoring/description/settings-text.ts'
+import { clusterNow } from '../../base/cluster-clock.ts'
 import { reasonCharactersMax } from '../../base/limits.ts'
 import type { Flag } from '../../evaluation/model/model.ts'
 import { type AgentApi, ApiRejection } from './api.ts'
@@ -106,22 +107,24 @@ function pageOf({ flag, request: { method, query = {} } }: PlannedWrite, { url }
 /** Sends a change to the node, and returns its effect. Proposes it if other people must approve it. */
 async function written({ request }: PlannedWrite, api: AgentApi): Promise<CallToolResult> {
   try {
-    const flag = (await api.request(request)) as unknown as Flag & { readonly warnings?: readonly object[] }
-    const { key, version, fallthrough, warnings } = flag
+    const response = await api.request(request)
+    const { warning, warnings } = response
+    const flag = response as unknown as Flag
+    const { key, version, fallthrough } = flag
     const { environment } = request.query ?? {}
-    const state = describeSettings(flag, 'default', Date.now())
+    const state = describeSettings(flag, 'default', clusterNow())
     const guards = fallthrough && 'rollout' in fallthrough ? fallthrough.rollout.guards : undefined
     const events = guards?.map(({ event }) => `"${event}"`).join(' and ')
     const next = events && `Check that applications report ${events} with POST /track. The guard needs these events.`
-    return succeeded({ key, environment, state, guards, version, warnings, next })
+    return succeeded({ key, environment, state, guards, version, warning, warnings, next })
   } catch (error) {
     if (!(error instanceof ApiRejection && error.problem.code === 'APPROVAL_REQUIRED')) throw error
     const response = await api.request({ ...request, query: { ...request.query, propose: 'true' } })
-    const { id, url, required, key, version } = response
+    const { id, url, required, key, version, warning } = response
     // The retry may reach another node, or the protection may be gone, in which case the change has been made.
-    if (url === undefined) return succeeded({ key, version })
+    if (url === undefined) return succeeded({ key, version, warning })
     const detail =
       'Nothing has changed yet. The change is proposed, because this environment needs approvals. Give the URL to the user.'
-    return succeeded({ detail, proposal: id, url, approvalsNeeded: required })
+    return succeeded({ detail, proposal: id, url, approvalsNeeded: required, warning })
   }
 }

@@ -288,3 +288,11 @@ test('a change that other people must approve becomes a proposal', async () => {
   const { json: held } = await bed.as(adminKey, 'GET', '/flags/new-checkout')
   expect(held).toMatchObject({ environments: { production: { enabled: false } } })
 })
+
+test('a change at an isolated node warns that the other nodes have missed it', async () => {
+  const bed = await createBed()
+  const agent = await connect(bed, adminKey, { answer: yes })
+  bed.node.isolated = true
+  const { json } = await agent.use('change_flag', { ...flag, patch: { enabled: false }, reason })
+  expect(json.warning).toContain('has lost its peers')
+})

@@ -1,5 +1,6 @@
 import { z } from 'zod'
 import { describeSettings } from '../../../authoring/description/settings-text.ts'
+import { clusterNow } from '../../../base/cluster-clock.ts'
 import type { Flag } from '../../../evaluation/model/model.ts'
 import { namespace, readingTool } from '../tool.ts'
 
@@ -36,5 +37,5 @@ interface Usage {
 
 function stateOf(flag: Flag): Record<string, string> {
   const environments = ['default', ...Object.keys(flag.environments ?? {})]
-  return Object.fromEntries(environments.map((name) => [name, describeSettings(flag, name, Date.now())]))
+  return Object.fromEntries(environments.map((name) => [name, describeSettings(flag, name, clusterNow())]))
 }
