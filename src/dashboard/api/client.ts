@@ -60,6 +60,16 @@ export const clusterClock = computed(() => {
   void nodeUrl.value
   return new ClusterClock()
 })
+/** What the page knew when each of the open dialogs appeared, oldest first. */
+const dialogMarks = new Set<{ headers: ReturnType<ClusterClock['mark']> }>()
+
+/** Keeps writes from ending the stops that a dialog hides from the user. Call the result when it closes. */
+export function markDialogOpen(): () => void {
+  const mark = { headers: clusterClock.peek().mark() }
+  dialogMarks.add(mark)
+  return () => dialogMarks.delete(mark)
+}
+
 /** True if the node requires a key, or rejected the current one. */
 export const isLockedOut = signal(false)
 /** The last key or session that the node rejected, and its reason. */
@@ -167,6 +177,7 @@ export async function send(path: string, options: AskOptions): Promise<Response>
   const key = apiKey.peek()
   const url = `${nodeUrl.peek() || root}/api/v1${path}${search.size > 0 ? `?${search}` : ''}`
   const clock = clusterClock.peek()
+  const [dialogMark] = dialogMarks
   const request = {
     method,
     credentials,
@@ -174,7 +185,7 @@ export async function send(path: string, options: AskOptions): Promise<Response>
     headers: {
       ...(key !== undefined && { 'x-api-key': key }),
       ...(body !== undefined && { 'content-type': 'application/json' }),
-      ...(method !== 'GET' && clock.mark()),
+      ...(method !== 'GET' && clock.isSet && { ...clock.mark(), ...dialogMark?.headers }),
       ...headers,
     },
     ...(body !== undefined && { body: typeof body === 'string' ? body : JSON.stringify(body) }),
@@ -200,6 +211,8 @@ export async function send(path: string, options: AskOptions): Promise<Response>
     rejectedKey.value = key
     rejectedReason.value = problem.detail ?? ''
   }
+  // The error tells the user about the stop, so trying again is a deliberate override.
+  if (problem.code === 'STOPPED' && dialogMark) dialogMark.headers = clock.mark()
   if (problem.code === awaitsApproval && !path.startsWith('/proposals')) rejectedWrite.value = { path, options }
   throw new Problem(response.status, problem, Number(response.headers.get('retry-after') ?? 0) * 1_000)
 }

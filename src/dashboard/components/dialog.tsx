@@ -1,5 +1,6 @@
 import type { ComponentChildren } from 'preact'
 import { useId, useLayoutEffect, useRef } from 'preact/hooks'
+import { markDialogOpen } from '../api/client.ts'
 
 interface DialogProps {
   readonly heading: string
@@ -18,6 +19,7 @@ interface DialogProps {
 export function Dialog({ heading, isProduction, isWide, isPalette, onClose, children }: DialogProps) {
   const dialog = useRef<HTMLDialogElement>(null)
   const id = useId()
+  useLayoutEffect(markDialogOpen, [])
   // Other effects end after Preact has removed the dialog, which would lose the focus.
   useLayoutEffect(() => {
     const element = dialog.current as HTMLDialogElement

@@ -61,6 +61,29 @@ test('a delayed click says that it is waiting, and does not undo a later kill sw
   expect(await mesh.call(1, 'GET', '/flags/delayed')).toMatchObject({ enabled: false })
 })
 
+test('a dialog that was left open does not undo a kill switch, but a new one can', async () => {
+  await mesh.call(0, 'POST', '/flags', { key: 'left-open', environments: { production: { enabled: false } } })
+  const path = '/flags/left-open?environment=production'
+  const page = await mesh.open(0, '/ui/flags/left-open?env=production')
+  const openDialog = () =>
+    page
+      .getByRole('switch', { name: /production/ })
+      .first()
+      .click()
+  const confirm = () => page.getByRole('dialog').locator('[type=submit]').click()
+  await openDialog()
+  await page.getByRole('dialog').waitFor()
+  await mesh.call(1, 'PATCH', `${path}&hold=true&reason=corrupts`, { enabled: false })
+  await page.getByText('corrupts').first().waitFor()
+  await confirm()
+  await page.getByText('left-open is still off').waitFor()
+  expect(await mesh.call(1, 'GET', path)).toMatchObject({ enabled: false })
+  await openDialog()
+  await confirm()
+  await expect.poll(() => mesh.call(1, 'GET', path)).toMatchObject({ enabled: true })
+  await mesh.call(0, 'DELETE', '/flags/left-open')
+})
+
 test('a tab continues at another node when its node freezes or loses power', async () => {
   const page = await mesh.open(0, '/ui/mesh')
   await page.clock.install()
