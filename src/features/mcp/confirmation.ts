@@ -22,6 +22,8 @@ export interface PlannedWrite {
   readonly request: AgentRequest
   /** The same change as a command, for users whose client cannot ask. */
   readonly command: string
+  /** See `describeOverride`. */
+  readonly override?: string | undefined
 }
 
 /** Maximum characters of a change in a question. Users do not read longer ones. */
@@ -59,6 +61,7 @@ export async function ask(planned: PlannedWrite, state: string, api: AgentApi): 
   const lines = [
     `${effect}?`,
     JSON.stringify(request.body),
+    ...(planned.override ? [`Warning: ${planned.override}`] : []),
     ...warnings.map(({ path, message }) => `Warning: ${path} ${message}`),
     ...(reason === undefined ? [] : [`Reason: ${reason}`]),
     ...(request.method === 'PATCH'

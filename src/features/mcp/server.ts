@@ -36,7 +36,7 @@ const instructions = `Manages feature flags.
 /** By error code. */
 const advice: Readonly<Record<string, string>> = {
   FLAG_NOT_FOUND: 'Search for the key with find_flags.',
-  STOPPED: 'Do not repeat the call. Ask the user how to continue.',
+  STOPPED: 'Ask the user before you try again.',
   VERSION_MISMATCH: 'Check list_changes before you retry. If someone has turned the flag off, ask the user first.',
 }
 

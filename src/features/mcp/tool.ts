@@ -40,6 +40,7 @@ export const environment = z
   .string()
   .optional()
   .describe('Required for changes if the cluster has declared environments')
+export const version = z.string().optional().describe('From get_flag. Always pass it when turning a flag on')
 export const reason = z.string().describe('Reason, shown in the history')
 /** A merge patch (RFC 7396) of a flag or of its settings in one environment. */
 export const patch = z.looseObject({})

@@ -22,6 +22,7 @@ import {
   warningsOf,
   whyUnasked,
 } from './confirmation.ts'
+import { describeOverride } from './describe-override.ts'
 import type { WritingTool } from './tool.ts'
 import { failed, succeeded } from './tool-result.ts'
 
@@ -50,7 +51,8 @@ export async function runWritingTool(tool: WritingTool, input: object, call: Cal
   const client = clientOf(server, context)
   const { role, environments } = await api.request({ method: 'GET', path: '/whoami' })
   const mayWrite = role === 'write' || role === 'admin'
-  const planned = signedBy(client.name, await tool.plan(withEnvironment(tool, input, environments), api))
+  const plan = await tool.plan(withEnvironment(tool, input, environments), api)
+  const planned = signedBy(client.name, { ...plan, override: await describeOverride(plan.flag, plan.request, api) })
   if (environments || !mayWrite) return written(planned, api)
   const obstacle = whyUnasked(planned, client.canAsk)
   if (obstacle === undefined) return ask(planned, await writes.sign(planned, context), api)
@@ -105,7 +107,7 @@ function pageOf({ flag, request: { method, query = {} } }: PlannedWrite, { url }
 }
 
 /** Sends a change to the node, and returns its effect. Proposes it if other people must approve it. */
-async function written({ request }: PlannedWrite, api: AgentApi): Promise<CallToolResult> {
+async function written({ request, override }: PlannedWrite, api: AgentApi): Promise<CallToolResult> {
   try {
     const response = await api.request(request)
     const { warning, warnings } = response
@@ -116,7 +118,7 @@ async function written({ request }: PlannedWrite, api: AgentApi): Promise<CallTo
     const guards = fallthrough && 'rollout' in fallthrough ? fallthrough.rollout.guards : undefined
     const events = guards?.map(({ event }) => `"${event}"`).join(' and ')
     const next = events && `Check that applications report ${events} with POST /track. The guard needs these events.`
-    return succeeded({ key, environment, state, guards, version, warning, warnings, next })
+    return succeeded({ key, environment, state, guards, version, override, warning, warnings, next })
   } catch (error) {
     if (!(error instanceof ApiRejection && error.problem.code === 'APPROVAL_REQUIRED')) throw error
     const response = await api.request({ ...request, query: { ...request.query, propose: 'true' } })

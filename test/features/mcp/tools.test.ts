@@ -296,3 +296,16 @@ test('a change at an isolated node warns that the other nodes have missed it', a
   const { json } = await agent.use('change_flag', { ...flag, patch: { enabled: false }, reason })
   expect(json.warning).toContain('has lost its peers')
 })
+
+test.each([
+  ['change_flag', { patch: { enabled: true } }],
+  ['start_rollout', { percentage: 10 }],
+])('%s keeps a kill switch that is newer than its version, and otherwise names it', async (tool, input) => {
+  const bed = await createBed()
+  const agent = await connect(bed, adminKey, { answer: yes })
+  const { version } = (await agent.use('get_flag', flag)).json
+  await bed.as(adminKey, 'PATCH', '/flags/new-checkout?hold=true&reason=errors', { enabled: false })
+  expect((await agent.use(tool, { ...flag, ...input, reason, version })).json.code).toBe('VERSION_MISMATCH')
+  const { json } = await agent.use(tool, { ...flag, ...input, reason })
+  for (const text of [agent.questions.at(-1), json.override]) expect(text).toMatch(/overrides a kill switch.*errors/)
+})

@@ -2,21 +2,21 @@ import { z } from 'zod'
 import { flagPath } from '../api.ts'
 import { changeCommand } from '../command-text.ts'
 import type { PlannedWrite } from '../confirmation.ts'
-import { environment, key, namespace, patch, reason, writingTool } from '../tool.ts'
+import { environment, key, namespace, patch, reason, version, writingTool } from '../tool.ts'
 
 export const changeFlag = writingTool({
   name: 'change_flag',
   title: 'Change a flag',
   description:
     'Applies a JSON merge patch to a flag in one environment, such as {"enabled": false}. Lists, such as rules, are replaced as a whole.',
-  input: z.strictObject({ key, patch, namespace, environment, reason }),
-  async plan({ key, patch, ...query }, api) {
-    const { version } = await api.request({
+  input: z.strictObject({ key, patch, namespace, environment, reason, version }),
+  async plan({ key, patch, version, ...query }, api) {
+    const flag = await api.request({
       method: 'GET',
       path: flagPath(key),
       query: { namespace: query.namespace },
     })
-    return plannedChange({ key, patch, version: String(version), query })
+    return plannedChange({ key, patch, version: version ?? String(flag.version), query })
   },
 })
 

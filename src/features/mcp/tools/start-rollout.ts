@@ -3,7 +3,7 @@ import { settingsIn } from '../../../evaluation/model/effective-settings.ts'
 import type { Flag, Guard } from '../../../evaluation/model/model.ts'
 import { fallthroughPatch, mainVariation, percentageServe } from '../../../evaluation/model/values/percentage.ts'
 import { ApiRejection, flagPath } from '../api.ts'
-import { environment, key, namespace, reason, writingTool } from '../tool.ts'
+import { environment, key, namespace, reason, version, writingTool } from '../tool.ts'
 import { plannedChange } from './change-flag.ts'
 
 // A constant, because the linter rejects object literals with a property `then`.
@@ -22,8 +22,9 @@ export const startRollout = writingTool({
     namespace,
     environment,
     reason,
+    version,
   }),
-  async plan({ key, percentage, guardEvent, variation, ...query }, api) {
+  async plan({ key, percentage, guardEvent, variation, version, ...query }, api) {
     const found = await api.request({ method: 'GET', path: flagPath(key), query: { namespace: query.namespace } })
     const flag = found as unknown as Flag
     const { enabled, targeting } = settingsIn(flag, query.environment ?? 'default')
@@ -38,6 +39,6 @@ export const startRollout = writingTool({
     const patch = { ...(!enabled && { enabled: true }), fallthrough }
     const stop = guardEvent === undefined ? '' : `, until "${guardEvent}" becomes more frequent,`
     const effect = `Serve the variation ${main} of ${key} to ${percentage}% of users${stop}`
-    return plannedChange({ key, effect, patch, version: flag.version, query })
+    return plannedChange({ key, effect, patch, version: version ?? flag.version, query })
   },
 })
