@@ -15,6 +15,8 @@ export function clusterNow(): number {
 
 /** What the CLI or the dashboard has learned about the cluster's time. The user's own clock can be far off. */
 export class ClusterClock {
+  /** How long the last answered read took. */
+  roundTripMs = 0
   #latest = ''
   #offsetMs = 0
   #isSet = false

@@ -4,6 +4,7 @@ import { clockSkewMsMax } from './limits.ts'
 /** A healthy node can take 2 seconds to answer a write, because it waits that long for a hung peer. */
 const hedgeAfterMs = 3_000
 const attemptsMax = 5
+const roundTripMsMax = 15_000
 /** Only reached if a clock jumps, or if a node takes this long to get to a request. */
 const expiryWaitMsMax = 30_000
 
@@ -26,7 +27,9 @@ export function hedgeRequest(kind: 'read' | 'switch-off' | 'other', clock: Clust
   const stopId = crypto.getRandomValues(new Uint32Array(4)).join('-')
   return (fetchOnce) => {
     const send: Send = async (attempt) => {
+      const sentMs = Date.now()
       const response = await fetchOnce(attempt)
+      if (kind === 'read') clock.roundTripMs = Math.min(Math.max(0, Date.now() - sentMs), roundTripMsMax)
       clock.onResponse(response)
       return response
     }
@@ -65,7 +68,7 @@ async function raceAttempts(send: Send): Promise<Response> {
  */
 async function raceSwitchOffs(send: Send, stopId: string, clock: ClusterClock): Promise<Response> {
   const deadlines = new Map<Attempt, number>()
-  let allowanceMs = hedgeAfterMs
+  let allowanceMs = clock.roundTripMs + hedgeAfterMs
   const winner = await raceAttempts(async (attempt) => {
     for (;;) {
       const sentMs = Date.now()

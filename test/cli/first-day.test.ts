@@ -57,7 +57,7 @@ test.each([
   ['profiles', 'flags-mesh login URL'],
   ['rollouts', 'flags-mesh release KEY'],
   ['list --prefix zzz', 'No flag starts with zzz.'],
-  ['proposals', 'No proposal is open.'],
+  ['proposals', 'No open proposals.'],
 ])('an empty result of %s is one line', async (line, text) => {
   const { code, out, err } = await (await node()).run(line)
   expect([code, out.split('\n'), err]).toEqual([0, [expect.stringContaining(text), ''], ''])

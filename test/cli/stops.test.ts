@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { createNodeToAsk } from './mesh-to-ask.ts'
+import { createMeshToAsk, createNodeToAsk } from './mesh-to-ask.ts'
 import { temporaryFolder } from './temporary-folder.ts'
 
 async function stopped() {
@@ -54,4 +54,19 @@ test('the weights of a file are no difference while its bandit is unchanged', as
   save(0.1)
   await run('apply', '-f', file, '--yes')
   expect(await flag('headline')).toMatchObject({ fallthrough: { rollout: { weights: weightsOf(5_000) } } })
+})
+
+test('on --at fails if the kill switch blocks its schedule', async () => {
+  const { run } = await createMeshToAsk()
+  await run('create', 'sale')
+  await run('off', 'sale', '--hold')
+  expect(await run('on', 'sale', '--at', '+1h')).toMatchObject({ code: 1, err: expect.stringContaining('still off') })
+})
+
+test('the kill switch warns if applications will fall back to their own default', async () => {
+  const { run } = await createMeshToAsk()
+  await run('create', 'sale', '--on')
+  expect((await run('off', 'sale', '--hold')).err).toBe('')
+  await run('set', 'sale', 'offVariation=')
+  expect((await run('off', 'sale', '--hold')).err).toContain('has no off variation')
 })

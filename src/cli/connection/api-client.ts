@@ -3,7 +3,7 @@ import { ClusterClock } from '../../base/cluster-clock.ts'
 import type { InputIssue } from '../../base/errors.ts'
 import { type Hedge, hedgeRequest } from '../../base/hedge-request.ts'
 import { parseJson } from '../../base/json/parse-json.ts'
-import { clockSkewMsMax, peerWaitMs } from '../../base/limits.ts'
+import { clockSkewMsMax } from '../../base/limits.ts'
 import { isRefusal, retryRefusals } from '../../base/retry-refusals.ts'
 import { unquoted } from '../../config/unquoted.ts'
 import { CommandError, RejectedError } from '../command-error.ts'
@@ -100,10 +100,10 @@ export function createApiClient(access: Access): ApiClient {
   async function deliver(sending: Sending): Promise<Response> {
     firstSentMs ??= performance.now()
     const response = await retryRefusals(() => sendToFirst(nodes, sending))
-    // A request that was stuck can have seen stops that the user has not. After a short wait, allow for clock skew, so
-    // that a script can run `on` right after `off`.
+    // A request that was stuck can have seen stops that the user has not. A quick one relies on versions alone, so
+    // that clock skew cannot fail a script that runs `on` right after `off`.
     const waitedMs = performance.now() - firstSentMs
-    if (clock.isSet) startMark ??= clock.mark(waitedMs < peerWaitMs ? Math.max(0, waitedMs - clockSkewMsMax) : waitedMs)
+    if (clock.isSet) startMark ??= clock.mark(waitedMs < clockSkewMsMax ? 0 : waitedMs)
     return response
   }
 

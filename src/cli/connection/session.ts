@@ -71,7 +71,7 @@ export function reasonOption(description = 'reason, stored in the history'): Opt
 
 /** Returns the option `--yes` of a command that has no question, for existing scripts. */
 export function formerYesOption(): Option {
-  return new Option('--yes', 'has no effect')
+  return new Option('--yes', 'accepted for scripts; this command never prompts')
 }
 
 /** Returns the options with which a recommended command changes the same flags, such as ` -n shop -e production`. */

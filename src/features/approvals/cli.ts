@@ -162,7 +162,7 @@ function proposalsTable(proposals: readonly Proposal[]): string {
         `${ago(clusterNow() - Date.parse(createdAt))} by ${author.name}`,
       ]),
     ],
-    'No proposal is open.',
+    'No open proposals.',
   )
 }
 

@@ -144,7 +144,7 @@ export class Restorer {
     if (present === values + tombstones) return missing
     if (isRepeat && (await this.#hasOnlyResumedReleases(plan))) return 0
     throw hasData(
-      `The cluster already has data${isRepeat ? ': this backup was restored earlier, and changes have been made since' : ''}.`,
+      `The cluster already has data${isRepeat ? ': this backup was restored earlier, and there are later changes' : ''}.`,
     )
   }
 

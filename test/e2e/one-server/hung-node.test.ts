@@ -1,6 +1,9 @@
 import { once } from 'node:events'
+import { writeFileSync } from 'node:fs'
 import { type IncomingHttpHeaders, request } from 'node:http'
+import { join } from 'node:path'
 import { expect, test } from 'vitest'
+import { temporaryFolder } from '../../cli/temporary-folder.ts'
 import { runMain } from '../../support/cluster/node-process.ts'
 import { adminKey, call, startService } from './testbed.ts'
 
@@ -102,4 +105,18 @@ test.each([
   expect((await call(balancer, 'GET', '/flags/pay')).body.enabled).toBe(false)
   expect(await run()).toMatchObject({ code: 0 })
   expect((await call(balancer, 'GET', '/flags/pay')).body.enabled).toBe(true)
+})
+
+test('apply --turn-on warns about a kill switch that overtakes its plan', async () => {
+  const { mesh, balancer } = await startService({ count: 1, isBalanced: false })
+  const kill = () => call(mesh.node(0), 'PATCH', '/flags/pay?hold=true', { enabled: false })
+  await kill()
+  balancer.delay = async ({ headers }) => {
+    if (headers['if-match']) await kill()
+  }
+  const file = join(temporaryFolder(), 'pay.json')
+  writeFileSync(file, '{"key": "pay", "enabled": true}')
+  const env = { FLAGS_URL: balancer.url, FLAGS_API_KEY: adminKey }
+  expect((await runMain(['apply', '-f', file, '--turn-on', '--yes'], env)).out).toContain('stays off')
+  expect((await call(balancer, 'GET', '/flags/pay')).body.enabled).toBe(false)
 })

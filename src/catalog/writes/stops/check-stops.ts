@@ -57,7 +57,7 @@ function applyStops(
     if (code === 'STOP_HOLDS' && failsIfOvertaken(write, after, stop, environment))
       throw new FlagsError(
         'STOPPED',
-        `${after.key} is still ${stop.action === 'off' ? 'off' : 'stopped'}, because ${cause} while your change was in progress. Nothing was changed. To override that, repeat your change.`,
+        `${after.key} is still ${stop.action === 'off' ? 'off' : 'stopped'}, because ${cause}, which you may not have seen. Nothing was changed. To turn it on anyway, try again.`,
       )
     warnings.set(path, { code, path, message: text.replace('CAUSE', () => cause) })
   }

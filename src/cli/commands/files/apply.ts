@@ -6,6 +6,7 @@ import { confirmed } from '../../input/confirm.ts'
 import { type DefinitionFiles, readDefinitions } from '../../input/definition-files.ts'
 import { useStoredForms } from '../../input/stored-forms.ts'
 import { changedBy, describeReport, type ImportReport } from '../../output/import-report.ts'
+import { warningLines } from '../../output/warnings-of.ts'
 
 interface ApplyOptions {
   readonly file: string
@@ -74,7 +75,10 @@ export function addApplyCommands(program: Command, start: Start): void {
         session.terminal.err(describeReport(plan, session.terminal))
         await confirmed('Apply it?', session.terminal, options.yes)
         const written = await post(session, files, { ...options, ifMatch: plan.plan })
-        await session.print(written, () => `Applied: ${changedBy(written)} changed.\n`)
+        // A switch-off can have overtaken the plan.
+        const planned = new Set(plan.warnings?.map(({ message }) => message))
+        const added = written.warnings?.filter(({ message }) => !planned.has(message)) ?? []
+        await session.print(written, () => `Applied: ${changedBy(written)} changed.\n${warningLines(added)}`)
       }),
     )
 }

@@ -123,12 +123,13 @@ export async function patch(session: Session, patches: ReadonlyMap<string, objec
   const response = await (patches.size > 1
     ? change(session, Object.fromEntries(patches), { environment, reason, hold })
     : session.api.request({ method: 'PATCH', path, query, body: JSON.stringify(only) }))
-  if (edit.switched?.enabled && !at && staysOff(response, environment)) {
+  if (edit.switched?.enabled && staysOff(response, environment)) {
     await session.print(response, () => warningsOf(response, environment))
     const which = patches.size > 1 ? 'Some of these flags are' : `${key} is`
-    throw new CommandError(
-      `${which} still off, because a concurrent switch-off won. To override it, run this command again.`,
-    )
+    const cause = at
+      ? 'a switch-off blocks the schedule. To override it, run on without --at'
+      : 'a concurrent switch-off won. To override it, run this command again'
+    throw new CommandError(`${which} still off, because ${cause}.`)
   }
   const text = `${message}${placeOf(environment)}${timeOf(at)}.${details}\n${warningsOf(response, environment)}`
   if (!edit.wait) return session.print(response, () => text)
@@ -137,7 +138,7 @@ export async function patch(session: Session, patches: ReadonlyMap<string, objec
   await printReceipt(session, response, { keys: [...patches.keys()], environment, ...switched, sinceMs, timeoutMs })
 }
 
-/** Older nodes only warn, instead of rejecting the write with STOPPED. */
+/** A blocked schedule only gets a warning instead of STOPPED, and so does any write at an older node. */
 function staysOff(response: unknown, environment = defaultEnvironment): boolean {
   const { warnings = [] } = response as { readonly warnings?: readonly Warning[] }
   const isHere = (path: string) =>

@@ -72,6 +72,9 @@ async function writeSwitches(
   const stops = enabled && options.at === undefined ? await checkEndedStops(session, flags, startedMs) : ''
   const holdText = ` To turn ${patches.size > 1 ? 'them' : 'it'} back on, use flags-mesh on, release --resume or apply --turn-on.`
   const details = `${ended}${options.hold ? holdText : stops}`
+  for (const flag of options.hold ? flags : [])
+    if (settingsIn(flag, environment ?? defaultEnvironment).targeting.offVariation === undefined)
+      session.warn(`${flag.key} has no off variation, so applications will use the default value in their code`)
   await patch(session, patches, { ...options, environment, message, details, switched: { enabled, isPartial } })
 }
 
