@@ -166,7 +166,7 @@ test.each(['an alert', 'a person'])('an undo keeps the later switch-off of %s th
       changed: false,
       because: 'the flag was already off, and this alert now holds it',
     })
-  await expect(bed.call('POST', '/undo', { version: mistake.version })).rejects.toThrow('A switch-off keeps the flag')
+  await expect(bed.call('POST', '/undo', { version: mistake.version })).rejects.toThrow('would override a switch-off')
   expect(await bed.read()).toMatchObject({ enabled: false })
 })
 

@@ -25,7 +25,7 @@ export async function* checkUndo({ world, step, before, after }: Transition): As
       return
     }
     // The comparison below accepts this only after an emergency.
-    if (!undone.isDone && !undone.out.includes('A switch-off keeps the flag'))
+    if (!undone.isDone && !undone.out.includes('would override a switch-off'))
       return yield `cannot be undone: ${undone.out}`
   }
   await world.settle()
