@@ -1,5 +1,6 @@
 import type { ClusterClock } from './cluster-clock.ts'
 import { clockSkewMsMax } from './limits.ts'
+import { isRefusal } from './retry-refusals.ts'
 
 /** A healthy node can take 2 seconds to answer a write, because it waits that long for a hung peer. */
 const hedgeAfterMs = 3_000
@@ -7,6 +8,8 @@ const attemptsMax = 5
 const roundTripMsMax = 15_000
 /** Only reached if a clock jumps, or if a node takes this long to get to a request. */
 const expiryWaitMsMax = 30_000
+const unansweredWarning =
+  'the switch-off was resent, because a node or proxy was slow. A node on 0.5.0 or older can still apply the extra copy after you turn the flag back on'
 
 export interface Attempt {
   readonly headers?: Readonly<Record<string, string>>
@@ -79,7 +82,7 @@ async function raceSwitchOffs(send: Send, stopId: string, clock: ClusterClock): 
         headers: { 'flags-deadline': String(deadlineMs), 'flags-stop-id': stopId },
       })
       // A proxy's error says nothing about the copy that it has passed on.
-      if (response.status < 500) deadlines.delete(attempt)
+      if (response.status < 500 || (await isRefusal(response))) deadlines.delete(attempt)
       const lateMs = Number(response.headers.get('flags-late-ms'))
       if (!lateMs) return response
       // We are still waiting, so neither a slow node nor a wrong clock may block the switch-off.
@@ -88,7 +91,10 @@ async function raceSwitchOffs(send: Send, stopId: string, clock: ClusterClock): 
       await response.body?.cancel()
     }
   })
+  if (!winner.ok || deadlines.size === 0) return winner
   const leftMs = Math.max(...deadlines.values()) + clockSkewMsMax - clock.nowMs()
-  if (winner.ok && leftMs > 0) await new Promise((resolve) => setTimeout(resolve, Math.min(leftMs, expiryWaitMsMax)))
-  return winner
+  if (leftMs > 0) await new Promise((resolve) => setTimeout(resolve, Math.min(leftMs, expiryWaitMsMax)))
+  const headers = new Headers(winner.headers)
+  headers.set('flags-warning', [headers.get('flags-warning'), unansweredWarning].filter(Boolean).join('; '))
+  return new Response(await winner.text(), { status: winner.status, headers })
 }

@@ -19,7 +19,7 @@ test('a switch-off gets past a hung node, which drops its copy when it wakes up'
     if (method === 'PATCH') stuck ??= headers
     return stuck === headers
   }
-  expect(await run('off', 'pay', '--hold')).toMatchObject({ code: 0 })
+  expect(await run('off', 'pay', '--hold')).toMatchObject({ code: 0, err: expect.stringContaining('was resent') })
   expect((await call(balancer, 'GET', '/flags/pay')).body.enabled).toBe(false)
   await run('on', 'pay')
 
