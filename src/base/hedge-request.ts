@@ -6,8 +6,8 @@ import { isRefusal } from './retry-refusals.ts'
 const hedgeAfterMs = 3_000
 const attemptsMax = 5
 const roundTripMsMax = 15_000
-/** Only reached if a clock jumps, or if a node takes this long to get to a request. */
-const expiryWaitMsMax = 30_000
+/** Limits how long a wrong clock can extend the wait for copies to expire. */
+const extraWaitMsMax = 30_000
 const unansweredWarning =
   'the switch-off was resent, because a node or proxy was slow. A node on 0.5.0 or older can still apply the extra copy after you turn the flag back on'
 
@@ -17,6 +17,12 @@ export interface Attempt {
   readonly cache?: 'no-store'
 }
 
+interface Copies {
+  readonly stopId: string
+  /** When each unanswered copy expires, by the cluster's clock. */
+  readonly deadlines: Map<Attempt, number>
+}
+
 type Send = (attempt: Attempt) => Promise<Response>
 export type Hedge = (send: Send) => Promise<Response>
 
@@ -24,10 +30,10 @@ export type Hedge = (send: Send) => Promise<Response>
  * Sends a read or a switch-off again while it goes unanswered. A load balancer without health checks, such as nginx,
  * keeps passing requests to a hung node, but usually gives the next attempt to another one. Other writes are sent once.
  *
- * Use the returned function for every retry of the same request, so that all copies of a switch-off share an ID.
+ * Use the returned function for every retry of the same request, so that it tracks all copies of a switch-off.
  */
 export function hedgeRequest(kind: 'read' | 'switch-off' | 'other', clock: ClusterClock): Hedge {
-  const stopId = crypto.getRandomValues(new Uint32Array(4)).join('-')
+  const copies: Copies = { stopId: crypto.getRandomValues(new Uint32Array(4)).join('-'), deadlines: new Map() }
   return (fetchOnce) => {
     const send: Send = async (attempt) => {
       const sentMs = Date.now()
@@ -37,7 +43,7 @@ export function hedgeRequest(kind: 'read' | 'switch-off' | 'other', clock: Clust
       return response
     }
     if (kind === 'other') return send({})
-    return kind === 'read' ? raceAttempts(send) : raceSwitchOffs(send, stopId, clock)
+    return kind === 'read' ? raceAttempts(send) : raceSwitchOffs(send, copies, clock)
   }
 }
 
@@ -69,8 +75,7 @@ async function raceAttempts(send: Send): Promise<Response> {
  * 1. Each copy has a deadline, and this only resolves once the unanswered ones have expired.
  * 2. A node that hangs after accepting its copy has stored the same stop as the winner, so ending one ends both.
  */
-async function raceSwitchOffs(send: Send, stopId: string, clock: ClusterClock): Promise<Response> {
-  const deadlines = new Map<Attempt, number>()
+async function raceSwitchOffs(send: Send, { stopId, deadlines }: Copies, clock: ClusterClock): Promise<Response> {
   let allowanceMs = clock.roundTripMs + hedgeAfterMs
   const winner = await raceAttempts(async (attempt) => {
     for (;;) {
@@ -93,7 +98,7 @@ async function raceSwitchOffs(send: Send, stopId: string, clock: ClusterClock): 
   })
   if (!winner.ok || deadlines.size === 0) return winner
   const leftMs = Math.max(...deadlines.values()) + clockSkewMsMax - clock.nowMs()
-  if (leftMs > 0) await new Promise((resolve) => setTimeout(resolve, Math.min(leftMs, expiryWaitMsMax)))
+  if (leftMs > 0) await new Promise((resolve) => setTimeout(resolve, Math.min(leftMs, allowanceMs + extraWaitMsMax)))
   const headers = new Headers(winner.headers)
   headers.set('flags-warning', [headers.get('flags-warning'), unansweredWarning].filter(Boolean).join('; '))
   return new Response(await winner.text(), { status: winner.status, headers })

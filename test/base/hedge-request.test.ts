@@ -3,6 +3,7 @@ import { afterEach, beforeEach, expect, test, vi } from 'vitest'
 import { classifyRequest } from '../../src/authoring/edits/classify-request.ts'
 import { ClusterClock } from '../../src/base/cluster-clock.ts'
 import { type Attempt, hedgeRequest } from '../../src/base/hedge-request.ts'
+import { retryRefusals } from '../../src/base/retry-refusals.ts'
 
 beforeEach(() => void vi.useFakeTimers())
 afterEach(() => {
@@ -73,4 +74,14 @@ test('a switch-off gets past hung nodes and wrong clocks, and its other copies h
       expect(new Set(sent.map(({ headers }) => headers?.['flags-stop-id'])).size).toBe(1)
     }),
   )
+})
+
+test('a switch-off that is refused and retried still waits for its earlier copies to expire', async () => {
+  const send = vi.fn(async (_attempt: Attempt) => new Response('{}'))
+  send.mockImplementationOnce(() => sleep(3_100).then(() => Response.json({ code: 'NOT_READY' }, { status: 503 })))
+  send.mockImplementationOnce(hang)
+  const hedge = hedgeRequest('switch-off', new ClusterClock())
+  const returnedMs = retryRefusals(() => hedge(send)).then(() => Date.now())
+  await passMinute()
+  expect(await returnedMs).toBeGreaterThan(Number(send.mock.calls[1]?.[0].headers?.['flags-deadline']))
 })
