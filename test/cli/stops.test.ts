@@ -70,3 +70,14 @@ test('the kill switch warns if applications will fall back to their own default'
   await run('set', 'sale', 'offVariation=')
   expect((await run('off', 'sale', '--hold')).err).toContain('has no off variation')
 })
+
+test.each([[['a']], [['a', 'b']]])('on %j --at also fails if only the key implies the environment', async (keys) => {
+  const { run, env } = await createMeshToAsk()
+  await run('init', 'production')
+  for (const key of keys) await run('create', key)
+  env.FLAGS_API_KEY = (
+    await run('keys', 'create', 'oncall', '--role', 'write', '--environment', 'production')
+  ).out.trim()
+  await run('off', ...keys, '--hold')
+  expect(await run('on', ...keys, '--at', '+1h')).toMatchObject({ code: 1, err: expect.stringContaining('still off') })
+})

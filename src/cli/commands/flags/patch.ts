@@ -123,7 +123,7 @@ export async function patch(session: Session, patches: ReadonlyMap<string, objec
   const response = await (patches.size > 1
     ? change(session, Object.fromEntries(patches), { environment, reason, hold })
     : session.api.request({ method: 'PATCH', path, query, body: JSON.stringify(only) }))
-  if (edit.switched?.enabled && staysOff(response, environment)) {
+  if (edit.switched?.enabled && (await staysOff(session, response, environment))) {
     await session.print(response, () => warningsOf(response, environment))
     const which = patches.size > 1 ? 'Some of these flags are' : `${key} is`
     const cause = at
@@ -139,13 +139,24 @@ export async function patch(session: Session, patches: ReadonlyMap<string, objec
 }
 
 /** A blocked schedule only gets a warning instead of STOPPED, and so does any write at an older node. */
-function staysOff(response: unknown, environment = defaultEnvironment): boolean {
+async function staysOff({ api }: Session, response: unknown, named: string | undefined): Promise<boolean> {
   const { warnings = [] } = response as { readonly warnings?: readonly Warning[] }
-  const isHere = (path: string) =>
+  const blocked = warnings.filter(({ code, path }) => code === 'STOP_HOLDS' && path.endsWith('enabled'))
+  if (blocked.length === 0) return false
+  const environment = named ?? (await readImpliedEnvironment(api))
+  return blocked.some(({ path }) =>
     environment === defaultEnvironment
-      ? !path.includes('environments')
-      : path.includes(`${joinPath('environments', environment)}.`)
-  return warnings.some(({ code, path }) => code === 'STOP_HOLDS' && path.endsWith('enabled') && isHere(path))
+      ? !/(^|\.)environments[.[]/.test(path)
+      : path.includes(`${joinPath('environments', environment)}.`),
+  )
+}
+
+/** A key that is restricted to one environment writes there without `-e`. */
+async function readImpliedEnvironment(api: Session['api']): Promise<string> {
+  const { environments } = (await api.request({ method: 'GET', path: '/whoami' })) as {
+    readonly environments?: readonly string[]
+  }
+  return (environments?.length === 1 && environments[0]) || defaultEnvironment
 }
 
 /** True if a patch contains only properties without values for single environments, such as `owner`. */
