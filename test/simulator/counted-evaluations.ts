@@ -178,7 +178,7 @@ function sumsOf(node: SimNode): Map<RunId, number> {
     const records = [...usage.records()].filter(({ key }) => parseCounterKey(key).run === run)
     const takerOf = () => (count: number) => void sums.set(run, (sums.get(run) ?? 0) + count)
     const query = { ...always, hoursFromMs: never, minutesFromMs: never, nowMs: node.now().wallMs, takerOf }
-    for (const _ of countsOf({ get: (key) => usage.get(key), records: () => records }, query));
+    for (const _ of countsOf({ records: () => records }, query));
   }
   return sums
 }

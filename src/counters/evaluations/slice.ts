@@ -1,4 +1,4 @@
-import { counterKey, type GetRegister, parseCounterKey, type RunId } from '../counter-register.ts'
+import { counterKey, parseCounterKey, type RunId } from '../counter-register.ts'
 import { bitsFor, blockCounts, packedAt, packedBytes, writePacked } from './packed-counts.ts'
 import { VarintReader, writeVarint } from './varint.ts'
 
@@ -114,7 +114,7 @@ export function readCounts(
 /** True if a longer slice of the same run contains this one. `counts` selects slices that may be incomplete. */
 export function isCovered(
   { level, run, fromMs }: SliceName,
-  get: GetRegister,
+  get: (key: string) => { readonly value: Uint8Array | null } | undefined,
   counts: (longer: Level, fromMs: number) => boolean = () => true,
 ): boolean {
   return levels.some((longer) => {

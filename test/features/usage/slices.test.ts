@@ -39,15 +39,15 @@ class Held {
     for (const { key } of gone) this.records.delete(key)
   }
 
-  sum(nowMs: number, resolution: 'minute' | 'hour' | 'day', fromMs = 0): number {
+  sum(nowMs: number, resolution: 'minute' | 'hour' | 'day', fromMs = 0, onPause = () => {}): number {
     let sum = 0
-    const collection = { get: this.#get, records: () => this.records.values() }
+    const collection = { records: () => this.records.values() }
     const [hoursFromMs, minutesFromMs] = finestFrom[resolution]
     const takerOf = () => (count: number) => {
       sum += count
     }
     const query = { fromMs, toMs: Number.POSITIVE_INFINITY, hoursFromMs, minutesFromMs, nowMs, takerOf }
-    for (const _ of countsOf(collection, query));
+    for (const _ of countsOf(collection, query)) onPause()
     return sum
   }
 }
@@ -164,4 +164,14 @@ test('processes that continue from the same memory do not overwrite the counts o
     const expected = 5 + minute + Math.max(0, minute - 29)
     expect([held.sum(wallMs, 'minute'), held.sum(wallMs, 'day')]).toEqual([expected, expected])
   }
+})
+
+test('a read keeps its counts if a flush rolls minutes up into an hour while it is paused', () => {
+  const held = new Held()
+  const startMs = Date.UTC(2026, 5, 1, 11, 59, 30)
+  const counter = new EvaluationCounter(() => 'run', startMs)
+  const flush = (wallMs: number) => held.take(wallMs, counter.flush({ monotonicMs: wallMs, wallMs }, false))
+  counter.add(cell, 7)
+  flush(startMs)
+  expect(held.sum(startMs, 'hour', 0, () => flush(startMs + minuteMs))).toBe(7)
 })

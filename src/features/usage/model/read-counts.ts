@@ -33,15 +33,14 @@ export interface CountsQuery {
 /** The registers of one run. */
 interface Run {
   readonly pages: { readonly key: string; readonly value: Uint8Array }[]
-  readonly slices: { readonly name: SliceName; readonly value: Uint8Array }[]
+  readonly slices: Map<string, { readonly name: SliceName; readonly value: Uint8Array }>
 }
 
 /**
  * Reads all counts of the requested cells once: a longer slice replaces those that it contains. Nodes with the same
  * registers return the same counts. Yields after each slice, so that the caller can yield to the event loop.
  */
-export function* countsOf(collection: Pick<Collection, 'get' | 'records'>, query: CountsQuery): Generator<undefined> {
-  const get = (key: string) => collection.get(key)
+export function* countsOf(collection: Pick<Collection, 'records'>, query: CountsQuery): Generator<undefined> {
   const isInUse = usedSlices(query)
   for (const { pages, slices } of runsOf(collection.records()).values()) {
     const takers = new Map<number, TakeCount>()
@@ -55,7 +54,9 @@ export function* countsOf(collection: Pick<Collection, 'get' | 'records'>, query
     if (takers.size === 0) continue
     const wanted = [...takers.keys()].sort((a, b) => a - b)
     const inOrder = wanted.map((number) => takers.get(number) as TakeCount)
-    for (const { name, value } of slices) {
+    // Not the live collection: a flush during a pause can add a longer slice that this loop would never visit.
+    const get = (key: string) => slices.get(key)
+    for (const { name, value } of slices.values()) {
       const { level, fromMs } = name
       if (fromMs + level.ms <= query.fromMs || fromMs >= query.toMs) continue
       if (!isInUse(level, fromMs) || isCovered(name, get, isInUse)) continue
@@ -72,10 +73,10 @@ function runsOf(records: Iterable<RegisterRecord>): Map<RunId, Run> {
     const { kind, run } = parseCounterKey(record.key)
     const name = sliceOf(record.key)
     if ((name === undefined && kind !== cellsKind) || record.value === null) continue
-    const held = runs.get(run) ?? { pages: [], slices: [] }
+    const held: Run = runs.get(run) ?? { pages: [], slices: new Map() }
     runs.set(run, held)
     if (name === undefined) held.pages.push({ key: record.key, value: record.value })
-    else held.slices.push({ name, value: record.value })
+    else held.slices.set(record.key, { name, value: record.value })
   }
   return runs
 }

@@ -8,9 +8,9 @@ const minuteMs = 60_000
 /** The counts of the mesh, and those that this node has not published yet. */
 export class Usage {
   readonly evaluations: EvaluationCounter
-  readonly #collection: Pick<Collection, 'get' | 'records'>
+  readonly #collection: Pick<Collection, 'records'>
 
-  constructor(collection: Pick<Collection, 'get' | 'records'>, evaluations: EvaluationCounter) {
+  constructor(collection: Pick<Collection, 'records'>, evaluations: EvaluationCounter) {
     this.#collection = collection
     this.evaluations = evaluations
   }
