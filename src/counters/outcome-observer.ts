@@ -1,3 +1,4 @@
+import type { Steps } from '../base/pauses/steps.ts'
 import type { Assignment } from '../evaluation/compile/serve/split.ts'
 import type { EvaluationContext } from '../evaluation/model/model.ts'
 import type { CompiledFlag } from '../evaluation/ruleset/ruleset.ts'
@@ -6,8 +7,9 @@ import type { CompiledFlag } from '../evaluation/ruleset/ruleset.ts'
 export interface OutcomeObserver {
   /** Takes what a rollout of a flag with `recordsExposure` has assigned. Runs on the fast path. */
   served(flag: CompiledFlag, assignment: Assignment, nowMs: number, trust?: Trust): void
-  track(outcome: TrackedOutcome, nowMs: number, trust?: Trust): Tracked
-  /** Returns the maximum evaluation steps of `track`, which count towards the limit of a request. */
+  /** Counts one request's outcomes, which share a namespace and an environment. Returns a result for each. */
+  track(batch: readonly (TrackedOutcome & Trust)[], nowMs: number): Steps<Tracked[]>
+  /** Returns the maximum evaluation steps for tracking an outcome, which count towards a request's limit. */
   stepsOf(outcome: Omit<TrackedOutcome, 'context'>): number
 }
 

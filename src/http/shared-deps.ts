@@ -3,6 +3,7 @@ import type { Logger } from 'pino'
 import manifest from '../../package.json' with { type: 'json' }
 import { leveledFeatures } from '../base/feature-level.ts'
 import { nodeTime } from '../base/node-time.ts'
+import { mapInSteps } from '../base/pauses/steps.ts'
 import { yieldEvery } from '../base/pauses/yield-every.ts'
 import { createWarningCollector } from '../catalog/warnings/change-warnings.ts'
 import type { EvaluationCounter } from '../counters/evaluations/evaluation-counter.ts'
@@ -56,7 +57,11 @@ export interface AppDeps extends NodeApi {
   readonly requestSync: () => void
 }
 
-const noObserver: OutcomeObserver = { served: () => undefined, track: () => 'unknownEvent', stepsOf: () => 0 }
+const noObserver: OutcomeObserver = {
+  served: () => undefined,
+  track: (batch) => mapInSteps(batch, () => 'unknownEvent'),
+  stepsOf: () => 0,
+}
 
 const { version } = manifest
 

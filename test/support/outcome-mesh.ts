@@ -1,4 +1,5 @@
 import { hash } from 'node:crypto'
+import { runAtOnce } from '../../src/base/pauses/steps.ts'
 import type { TrackedOutcome } from '../../src/counters/outcome-observer.ts'
 import { parseFlag } from '../../src/evaluation/compile/check/parse.ts'
 import { assignmentOf } from '../../src/evaluation/compile/serve/split.ts'
@@ -56,7 +57,7 @@ export function meshOf(nodes: number, document: object = checkout, digest = sha2
         return evaluation.variation
       },
       track: (outcome: Partial<TrackedOutcome> & Pick<TrackedOutcome, 'event' | 'context'>, nowMs = startMs + 1_000) =>
-        tracker.track({ ...scope, ...outcome }, nowMs),
+        runAtOnce(tracker.track([{ ...scope, ...outcome }], nowMs))[0],
       report: (nowMs = startMs + 60_000) => tracker.experiment(ruleset.flag('default', flag.key)!, 'default', nowMs)!,
     }
   })

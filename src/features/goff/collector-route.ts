@@ -1,7 +1,7 @@
 import { z } from 'zod'
 import { collectedBytesMax, keyCharactersMax, requestStepsMax } from '../../base/limits.ts'
 import { nodeTime } from '../../base/node-time.ts'
-import { forEachYielding } from '../../base/pauses/yield-every.ts'
+import { forEachYielding, yieldEvery } from '../../base/pauses/yield-every.ts'
 import type { Scope } from '../../base/scope.ts'
 import type { TrackedOutcome } from '../../counters/outcome-observer.ts'
 import { exposureEvent } from '../../evaluation/model/names.ts'
@@ -57,10 +57,11 @@ export function collectorRoute(app: App, deps: CollectorDeps): void {
       const scope = scopeOfRequest(request)
       const sent = request.body.events ?? []
       const counts = new Map<string, Map<string, number>>()
+      const batch: TrackedOutcome[] = []
       let stepsLeft = requestStepsMax
       const track = (outcome: TrackedOutcome) => {
         stepsLeft -= outcomes.stepsOf(outcome)
-        if (stepsLeft >= 0) outcomes.track(outcome, nodeTime.wallMs())
+        if (stepsLeft >= 0) batch.push(outcome)
       }
       await forEachYielding(sent, (event) => {
         const feature = evaluated.safeParse(event)
@@ -85,6 +86,7 @@ export function collectorRoute(app: App, deps: CollectorDeps): void {
         const { value, context } = outcome
         events?.tracked({ ...outcome, value, subject: context.targetingKey, nowMs: nodeTime.wallMs() })
       })
+      await yieldEvery(outcomes.track(batch, nodeTime.wallMs()))
       await forEachYielding([...counts], ([key, times]) => {
         const total = times.values().reduce((sum, count) => sum + count, 0)
         const timesOf = (variations: object) => summed(times, variations)

@@ -3,12 +3,12 @@ import { z } from 'zod'
 import type { InputIssue } from '../../base/errors.ts'
 import { keyCharactersMax } from '../../base/limits.ts'
 import { nodeTime } from '../../base/node-time.ts'
-import { forEachYielding } from '../../base/pauses/yield-every.ts'
+import { forEachYielding, yieldEvery } from '../../base/pauses/yield-every.ts'
 import type { Scope } from '../../base/scope.ts'
 import type { Catalog } from '../../catalog/ports.ts'
 import type { EvaluationMeter } from '../../counters/metering/evaluation-meter.ts'
 import { countsIn, mayReport } from '../../counters/metering/page-subjects.ts'
-import type { OutcomeObserver, Tracked, TrackedOutcome } from '../../counters/outcome-observer.ts'
+import type { OutcomeObserver, Tracked, TrackedOutcome, Trust } from '../../counters/outcome-observer.ts'
 import { askerOf } from '../access/sender.ts'
 import type { EventSink } from '../ports.ts'
 import { context } from '../schemas.ts'
@@ -58,19 +58,19 @@ export function prepareOutcomes(
   const tracked = sent.map((event) => ({ ...event, namespace, environment, service: request.caller?.name }))
   const { trust } = askerOf(request)
   const isCounted = countsIn(trust, catalog.ruleset.environment(namespace, environment))
-  function track(outcome: TrackedOutcome, nowMs: number): Tracked {
-    if (!isCounted || !mayReport(trust, outcome.event)) return 'unknownEvent'
-    return outcomes.track(outcome, nowMs, meter.weightOf({ trust, context: outcome.context, nowMs }))
-  }
   const work = new WorkBudget(request)
   for (const outcome of tracked) work.spendSteps(outcomes.stepsOf(outcome))
   return async () => {
     const counts: Record<Tracked, number> = { taken: 0, unknownEvent: 0, notSplit: 0 }
+    const nowMs = nodeTime.wallMs()
+    const batch: (TrackedOutcome & Trust)[] = []
     await forEachYielding(tracked, (outcome) => {
-      const nowMs = nodeTime.wallMs()
-      counts[track(outcome, nowMs)]++
-      events?.tracked({ ...outcome, value: outcome.value, subject: outcome.context.targetingKey, nowMs })
+      const { event, context, value } = outcome
+      if (isCounted && mayReport(trust, event)) batch.push({ ...outcome, ...meter.weightOf({ trust, context, nowMs }) })
+      else counts.unknownEvent++
+      events?.tracked({ ...outcome, value, subject: context.targetingKey, nowMs })
     })
+    for (const result of await yieldEvery(outcomes.track(batch, nowMs))) counts[result]++
     return counts
   }
 }

@@ -1,4 +1,5 @@
 import { sampledVariationsMax } from '../../../base/limits.ts'
+import { mapInSteps, type Steps } from '../../../base/pauses/steps.ts'
 import type { OutcomeObserver, Tracked, TrackedOutcome, Trust } from '../../../counters/outcome-observer.ts'
 import { type Assignment, assignmentOf, type Weights } from '../../../evaluation/compile/serve/split.ts'
 import type { Evaluation, Flag, FlagDefinition } from '../../../evaluation/model/model.ts'
@@ -27,11 +28,17 @@ import { type LeftOutCause, LeftOutSubjects } from './left-out-subjects.ts'
 import { type Received, receivedBy } from './received.ts'
 import { reportExperiment } from './report-experiment.ts'
 import type { Samples, ServedSubject } from './samples.ts'
+import { splitBatch } from './split-batch.ts'
 import type { Outcomes } from './statistics/difference.ts'
 import { partOfRamp, pooled, type Stratum, stratumOf } from './stratum.ts'
 import { subjectHash } from './subject-hash.ts'
 
 type Watchers = ReadonlyMap<string, readonly CompiledFlag[]>
+
+interface BatchItem {
+  readonly outcome: TrackedOutcome & Trust
+  result: Tracked
+}
 
 export interface UnmatchedFilter {
   readonly countMin?: number
@@ -74,35 +81,24 @@ export class OutcomeTracker implements OutcomeObserver {
     this.#leaveOut(deciding, 'address', assignment.subject, nowMs)
   }
 
-  /**
-   * Counts an event for the current variation of the subject. Evaluation is deterministic, so the subject had the same
-   * variation before, with the same weights. An exposure from a client counts if this node would return the same
-   * variation.
-   */
-  track(outcome: TrackedOutcome, nowMs: number, trust: Trust = {}): Tracked {
-    const { namespace, environment, event, context, value, exposure } = outcome
-    const flags = this.#watchersOf(namespace, environment).get(event) ?? []
-    if (event !== exposureEvent) this.#arrived.note(namespace, environment, event, nowMs, flags.length > 0)
-    const seen = exposure && this.#ruleset.find(namespace, environment, exposure.flag)
-    const evaluation = seen && this.#evaluationOf(seen, outcome, exposure?.variation, nowMs)
-    const isExposed = evaluation?.reason === 'SPLIT' && evaluation.variation === exposure?.variation
-    const exposed = isExposed && assignmentOf(evaluation, context, nowMs)
-    if (seen && exposed) this.served(seen, exposed, nowMs, trust)
-    if (flags.length === 0 && !isExposed) return exposure ? 'notSplit' : 'unknownEvent'
-    let isSplit = isExposed
-    for (const flag of flags) {
-      const result = this.#evaluationOf(flag, outcome, undefined, nowMs)
-      const assignment = assignmentOf(result, context, nowMs)
-      const served = assignment ? this.#servedBy(flag, assignment, nowMs, trust) : []
-      for (const one of served) this.#trackServed(one, event, value, nowMs)
-      const guards = this.#comparisonsOf(flag).find(({ kind }) => kind === 'guards')
-      const isUnmatched = (one: ServedSubject) => one.comparison === guards && this.#samples.of(guards)?.isUnserved(one)
-      if (guards && trust.decides !== false && (result.subjectMissing || served.some(isUnmatched)))
-        for (const service of new Set([undefined, outcome.service]))
-          this.#leftOut.note(guards.id, unmatchedCause(event, service), String(this.#unmatchedCount++), nowMs)
-      isSplit ||= served.length > 0
-    }
-    return isSplit ? 'taken' : 'notSplit'
+  *track(batch: readonly (TrackedOutcome & Trust)[], nowMs: number): Steps<Tracked[]> {
+    const [first] = batch
+    if (!first) return []
+    const { namespace, environment } = first
+    const watchers = this.#watchersOf(namespace, environment)
+    const itemsByFlag = new Map<CompiledFlag, BatchItem[]>()
+    const items = yield* mapInSteps(batch, (outcome) => {
+      const { event, exposure } = outcome
+      const flags = watchers.get(event) ?? []
+      if (event !== exposureEvent) this.#arrived.note(namespace, environment, event, nowMs, flags.length > 0)
+      const item: BatchItem = { outcome, result: exposure || flags.length > 0 ? 'notSplit' : 'unknownEvent' }
+      if (this.#trackExposure(outcome, nowMs)) item.result = 'taken'
+      for (const flag of flags) itemsByFlag.getOrInsertComputed(flag, () => []).push(item)
+      return item
+    })
+    for (const [flag, watched] of itemsByFlag)
+      for (const part of splitBatch(watched)) yield* this.#trackEvents(flag, part, nowMs)
+    return items.map(({ result }) => result)
   }
 
   /** Returns the maximum steps of `track`, which evaluates the compared flags. */
@@ -211,6 +207,41 @@ export class OutcomeTracker implements OutcomeObserver {
       experimentIn({ ...flag, createdAt } as Flag, environment, this.#deps.sha256),
     )
     return held && next && held.id !== next.id ? (this.#samples.of(held)?.subjects ?? 0) : 0
+  }
+
+  /** Counts a client's exposure, and returns true, if this node would serve the same variation. */
+  #trackExposure(outcome: TrackedOutcome & Trust, nowMs: number): boolean {
+    const { namespace, environment, context, exposure, decides } = outcome
+    const flag = exposure && this.#ruleset.find(namespace, environment, exposure.flag)
+    if (!flag) return false
+    const evaluation = this.#evaluationOf(flag, outcome, exposure.variation, nowMs)
+    if (evaluation.reason !== 'SPLIT' || evaluation.variation !== exposure.variation) return false
+    const assignment = assignmentOf(evaluation, context, nowMs)
+    if (assignment) this.served(flag, assignment, nowMs, { decides })
+    return true
+  }
+
+  /**
+   * Counts events for their subjects' current variations. Evaluation is deterministic, so with the same weights, each
+   * subject had that variation before.
+   */
+  *#trackEvents(flag: CompiledFlag, items: readonly BatchItem[], nowMs: number): Steps {
+    const guards = this.#comparisonsOf(flag).find(({ kind }) => kind === 'guards')
+    const isUnmatched = (one: ServedSubject) => one.comparison === guards && this.#samples.of(guards)?.isUnserved(one)
+    const matches = yield* mapInSteps(items, (item) => {
+      const { event, value, context, decides } = item.outcome
+      const evaluation = this.#evaluationOf(flag, item.outcome, undefined, nowMs)
+      const assignment = assignmentOf(evaluation, context, nowMs)
+      const served = assignment ? this.#servedBy(flag, assignment, nowMs, { decides }) : []
+      if (served.length > 0) item.result = 'taken'
+      if (guards && decides !== false && (evaluation.subjectMissing || served.some(isUnmatched)))
+        for (const service of new Set([undefined, item.outcome.service]))
+          this.#leftOut.note(guards.id, unmatchedCause(event, service), String(this.#unmatchedCount++), nowMs)
+      return { served, event, value }
+    })
+    // No pauses here: half of a batch can be one-sided, and a guard keeps the strongest evidence it has ever seen.
+    for (const { served, event, value } of matches)
+      for (const one of served) this.#trackServed(one, event, value, nowMs)
   }
 
   #trackServed(served: ServedSubject, name: string, value: number | undefined, nowMs: number): void {

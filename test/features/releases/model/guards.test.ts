@@ -1,3 +1,4 @@
+import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { sampledVariationsMax } from '../../../../src/base/limits.ts'
 import { seededRandom, unit } from '../../../../src/base/random.ts'
@@ -8,6 +9,7 @@ import type { Guard } from '../../../../src/evaluation/model/model.ts'
 import { splitFlag } from '../../../../src/evaluation/ruleset/registers.ts'
 import { ComparisonsInForce } from '../../../../src/features/experiments/model/comparisons-in-force.ts'
 import { GuardChecker } from '../../../../src/features/releases/model/guard-checker.ts'
+import { inputCount } from '../../../support/input-count.ts'
 import { meshOf, sha256, startMs } from '../../../support/outcome-mesh.ts'
 
 const weights = (on: number) => [
@@ -197,4 +199,23 @@ test('harm from just before the last step stops the release, although the turn o
   expect(stopsAt(endMs - 1)).toHaveLength(0)
   expect(stopsAt(endMs + 4_000)).toHaveLength(1)
   expect(comparisons.at('root', endMs + 60_000).ids.size).toBe(0)
+})
+
+test('errors that hit all users trigger no guard at any pause of a batch, whatever its size and order', () => {
+  const runLengths = fc.constantFrom(1, 2, 3, 500, Number.POSITIVE_INFINITY)
+  const property = fc.property(fc.integer({ min: 100, max: 3_500 }), runLengths, (size, runLength) => {
+    const { all, watched } = guarded(1, { weights: weights(5_000), guards: [guard] })
+    const { serve, tracker } = all[0]!
+    const users = Array.from({ length: size }, (_, user) => ({ targetingKey: `user-${user}` }))
+    const { on = [], off = [] } = Object.groupBy(users, (user) => serve(user) as 'on' | 'off')
+    const ordered = []
+    while (ordered.length < size) ordered.push(...on.splice(0, runLength), ...off.splice(0, runLength))
+    const batch = ordered.map((context) => ({ namespace: 'default', environment: 'default', event: 'error', context }))
+    const report = () => tracker.guards(watched.flag, watched.environment, startMs)[0]!
+    let pauses = 0
+    for (const _ of tracker.track(batch, startMs)) if (++pauses % 150 === 0) report()
+    const { served, control, fires } = report()
+    expect({ errors: served.x + control.x, fires }).toEqual({ errors: size, fires: false })
+  })
+  fc.assert(property, { numRuns: inputCount(20) })
 })
