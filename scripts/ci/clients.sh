@@ -9,17 +9,23 @@
 # The test of allocations needs the optimizing compiler.
 unset GOFLAGS
 
-root="$PWD" work="$(mktemp -d)" status=0
+root="$PWD" work="$(mktemp -d)" seed="${FUZZ_SEED:-$RANDOM}" status=0
 trap 'rm -rf "$work"' EXIT
 export PYTHONPYCACHEPREFIX="$work/pycache"
-check() { "$@" || { echo "Failed: $*" >&2; status=1; }; }
 within() { (cd "$1" && "${@:2}"); }
+
+# check COMMAND...: on failure, adds the command and the end of its output to the summary of `.ci/run`, and continues.
+check() {
+  "$@" 2>&1 | tee "$work/output" && return
+  status=1
+  echo "failed clients: $* (FUZZ_SEED=$seed): $(tail -c 1000 "$work/output" | tr -s '[:cntrl:] ' ' ')" | tee -a "${CI_RESULTS:-/dev/null}" >&2
+}
 
 need_history
 install_client_services clients/python/requirements.txt
 node_modules/.bin/node scripts/build.mjs client
 evaluations=1000000
-node_modules/.bin/node scripts/vectors/main.ts --seed "${FUZZ_SEED:-$RANDOM}" --evaluations "$evaluations" --out "$work/vectors"
+node_modules/.bin/node scripts/vectors/main.ts --seed "$seed" --evaluations "$evaluations" --out "$work/vectors"
 with_vectors() { FLAGS_VECTORS="$work/vectors" FLAGS_EVALUATIONS="$evaluations" "$@"; }
 
 start_node
@@ -120,5 +126,5 @@ check_published_jar() {
 check_python
 check_go
 check_java
-check test_folder clients
+test_folder clients
 exit "$status"

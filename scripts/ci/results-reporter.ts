@@ -3,12 +3,25 @@ import type { Reporter } from 'vitest/node'
 
 /** Adds a line for each test to the file from which `.ci/run` writes its summary. */
 export function resultsReporter(file: string): Reporter {
+  function append(state: string, ...parts: readonly (string | undefined)[]): void {
+    const text = parts.filter(Boolean).join(': ')
+    appendFileSync(file, `${state} ${text.replace(/[\p{Cc}\s]+/gu, ' ').slice(0, 1_000)}\n`)
+  }
+
   return {
     onTestCaseResult(test) {
       const result = test.result()
-      const reason = result.state === 'skipped' ? result.note : result.errors?.[0]?.message
-      const text = [test.module.relativeModuleId, test.fullName, reason].filter(Boolean).join(': ')
-      appendFileSync(file, `${result.state} ${text.replace(/[\p{Cc}\s]+/gu, ' ').slice(0, 1_000)}\n`)
+      const [error] = result.errors ?? []
+      const reason = result.state === 'skipped' ? result.note : error?.message
+      // Vitest truncates long values in its messages.
+      const actual = reason?.includes('…') ? error?.actual : undefined
+      append(result.state, test.module.relativeModuleId, test.fullName, reason, actual)
+    },
+    onTestRunEnd(modules, unhandledErrors) {
+      for (const module of modules)
+        for (const suite of [module, ...module.children.allSuites()])
+          for (const { message } of suite.errors()) append('failed', module.relativeModuleId, message)
+      for (const { stack, message } of unhandledErrors) append('failed', 'outside a test', stack ?? message)
     },
   }
 }
