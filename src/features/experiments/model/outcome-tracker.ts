@@ -92,10 +92,13 @@ export class OutcomeTracker implements OutcomeObserver {
       const flags = watchers.get(event) ?? []
       if (event !== exposureEvent) this.#arrived.note(namespace, environment, event, nowMs, flags.length > 0)
       const item: BatchItem = { outcome, result: exposure || flags.length > 0 ? 'notSplit' : 'unknownEvent' }
-      if (this.#trackExposure(outcome, nowMs)) item.result = 'taken'
       for (const flag of flags) itemsByFlag.getOrInsertComputed(flag, () => []).push(item)
       return item
     })
+    for (const part of splitBatch(items.filter(({ outcome }) => outcome.exposure)))
+      yield* mapInSteps(part, (item) => {
+        if (this.#trackExposure(item.outcome, nowMs)) item.result = 'taken'
+      })
     for (const [flag, watched] of itemsByFlag)
       for (const part of splitBatch(watched)) yield* this.#trackEvents(flag, part, nowMs)
     return items.map(({ result }) => result)

@@ -1,6 +1,7 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { sampledVariationsMax } from '../../../../src/base/limits.ts'
+import { runAtOnce } from '../../../../src/base/pauses/steps.ts'
 import { seededRandom, unit } from '../../../../src/base/random.ts'
 import type { RegisterChange } from '../../../../src/base/register.ts'
 import { usageCollection } from '../../../../src/counters/usage-collection.ts'
@@ -218,4 +219,29 @@ test('errors that hit all users trigger no guard at any pause of a batch, whatev
     expect({ errors: served.x + control.x, fires }).toEqual({ errors: size, fires: false })
   })
   fc.assert(property, { numRuns: inputCount(20) })
+})
+
+test.for(['errors', 'exposures'])('%s sorted by variation trigger no guard while they replicate', (kind) => {
+  const { all, watched, compiled, exchange } = guarded(2, { weights: weights(5_000), guards: [guard] })
+  const [sender, peer] = [all[0]!, all[1]!]
+  const batch = Array.from({ length: 1_000 }, (_, user) => {
+    const context = { targetingKey: `user-${user}` }
+    const exposure = { flag: 'risky', variation: compiled.evaluate(context, startMs).variation! }
+    const event = kind === 'errors' ? 'error' : 'shown'
+    return { namespace: 'default', environment: 'default', event, context, exposure }
+  }).sort((a, b) => b.exposure.variation.localeCompare(a.exposure.variation))
+  for (const { context } of batch) {
+    if (kind === 'errors') sender.serve(context)
+    else peer.track({ event: 'error', context })
+  }
+  exchange()
+  runAtOnce(sender.tracker.track(batch, startMs))
+  const reports = sender.samples.flush({ wallMs: startMs }).map(({ key, value }) => {
+    peer.take(key, value)
+    peer.samples.flush({ wallMs: startMs })
+    return peer.tracker.guards(watched.flag, watched.environment, startMs)[0]!
+  })
+  expect(reports.length).toBeGreaterThan(2)
+  const { served, control, fires } = reports.at(-1)!
+  expect({ errors: served.x + control.x, fires }).toEqual({ errors: 1_000, fires: false })
 })
