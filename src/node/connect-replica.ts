@@ -31,8 +31,7 @@ export async function connectReplica(url: string, deps: ConnectDeps): Promise<()
     app.answerNode(question)
   mesh.onPacket((from, packet) => isRestoring || gate.onMessage(from, () => replica.onPacket(now(), from, packet)))
   mesh.onBulk((from, frame) => {
-    if (recovery.quarantine.includes(from)) replica.onOutsiderBulk(now(), from, frame)
-    else if (!isRestoring)
+    if (!isRestoring)
       gate.onMessage(
         from,
         () => replica.onBulk(now(), from, frame),

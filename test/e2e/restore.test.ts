@@ -9,7 +9,6 @@ import { gzipSync } from 'node:zlib'
 import { expect, onTestFinished, test } from 'vitest'
 import { backupBytesMax } from '../../src/base/limits.ts'
 import type { Rollout } from '../../src/evaluation/model/model.ts'
-import { readLastBeat } from '../../src/node/recovery/heartbeat.ts'
 import { ask, convergence, flagKeysOf, meshOf } from '../support/cluster/api.ts'
 import { makeDirectory, type NodeProcess, runMain, startNode, uniqueCluster } from '../support/cluster/node-process.ts'
 import { shiftClock } from '../support/cluster/release-clock.ts'
@@ -148,8 +147,8 @@ test.each(['kept running', 'has restarted', 'has crashed', 'was replaced'])(
     await ask(isolated, 'DELETE', '/flags/f0')
     await isolated.end('SIGTERM')
     let production = history === 'was replaced' ? await start(cluster, await seedOf(original)) : original
-    const drilledMs = Date.now()
-    await expect.poll(() => readLastBeat(stored.dataDir)).toBeGreaterThan(drilledMs)
+    // A crashed node counts as serving until its last write.
+    await ask(original, 'PATCH', '/flags/f1', { description: 'written after the restore' })
     if (history !== 'kept running') await original.end(history === 'has crashed' ? 'SIGKILL' : 'SIGTERM')
     if (history.startsWith('has')) production = await start(cluster, [], stored.dataDir)
     const seed = await seedOf(production)
@@ -166,33 +165,20 @@ test.each(['kept running', 'has restarted', 'has crashed', 'was replaced'])(
   },
 )
 
-test.each(['drill', 'disaster'])(
-  'a node that returns without its peer waits to learn that it was a %s',
-  async (truth) => {
-    const { cluster, original, file } = await backUp(2)
-    const dataDir = makeDirectory()
-    const absent = await start(cluster, await seedOf(original), dataDir)
-    await run(absent, 'off', 'f1')
-    await absent.end('SIGTERM')
-    const restored = await start(cluster, ['--restore', file])
-    await ask(restored, 'DELETE', '/flags/f0')
-    process.kill(original.pid, 'SIGSTOP')
+test('a survivor whose peer is lost brings its changes, and serves', async () => {
+  const { cluster, original, file } = await backUp(2)
+  const dataDir = makeDirectory()
+  const survivor = await start(cluster, await seedOf(original), dataDir)
+  await run(survivor, 'off', 'f1')
+  await Promise.all([original.end('SIGKILL'), survivor.end('SIGKILL')])
+  const restored = await start(cluster, ['--restore', file])
+  await ask(restored, 'DELETE', '/flags/f0')
 
-    const seed = await seedOf(restored)
-    let returned = await start(cluster, seed, dataDir)
-    await expect.poll(async () => (await ask(restored, 'GET', '/flags/f1'))?.body.enabled).toBe(false)
-    expect(await ask(returned, 'GET', '/health/ready')).toMatchObject({ status: 503 })
-    for (const node of [restored, returned]) expect(JSON.stringify(await meshOf(node))).toContain('--rejoin')
-
-    if (truth === 'drill') process.kill(original.pid, 'SIGCONT')
-    else {
-      await Promise.all([original.end('SIGKILL'), returned.end('SIGKILL')])
-      returned = await start(cluster, [...seed, '--rejoin'], dataDir)
-    }
-    await expect.poll(() => ask(returned, 'GET', '/health/ready'), { timeout: 60_000 }).toMatchObject({ status: 200 })
-    await expect.poll(() => flagKeysOf(returned)).toEqual(new Set(truth === 'drill' ? ['f0', 'f1'] : ['f1']))
-  },
-)
+  const returned = await start(cluster, await seedOf(restored), dataDir)
+  await expect.poll(async () => (await ask(restored, 'GET', '/flags/f1'))?.body.enabled).toBe(false)
+  await expect.poll(() => flagKeysOf(returned)).toEqual(new Set(['f1']))
+  await expect.poll(() => ask(returned, 'GET', '/health/ready')).toMatchObject({ status: 200 })
+})
 
 test('after a second disaster, a former member returns, but an old drill does not', async () => {
   const { cluster, original, file } = await backUp(2)

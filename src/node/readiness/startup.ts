@@ -42,8 +42,6 @@ export interface StartupDeps {
   readonly repair?: () => Promise<unknown> | undefined
   /** True while the node repeats that step, after its process was suspended. */
   readonly isRepairing?: () => boolean
-  /** See `Quarantine`. */
-  readonly quarantineReason?: () => string | undefined
   /** The progress of the first synchronization, or null if none is running. */
   readonly joining: () => Progress | null
   /** The URL at which peers must reach this node. */
@@ -88,7 +86,7 @@ export class Startup {
   }
 
   isStarting(): boolean {
-    if (this.#deps.isRepairing?.() || this.#deps.quarantineReason?.()) return true
+    if (this.#deps.isRepairing?.()) return true
     return this.#isJoiningLateSeed() || !this.#ready || this.#lacksFlags() || this.#firstActivation !== undefined
   }
 
@@ -109,8 +107,6 @@ export class Startup {
   /** Returns null if the node is ready, otherwise the reason. */
   reason(): string | null {
     if (!this.isStarting()) return null
-    const quarantineReason = this.#deps.quarantineReason?.()
-    if (quarantineReason) return quarantineReason
     const progress = this.#deps.joining()
     if (progress !== null) return `receiving flags from a peer: ${progress.received} of ${progress.expected} records`
     if (this.#isSynced) return 'preparing the received flags'

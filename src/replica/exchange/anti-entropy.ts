@@ -10,7 +10,7 @@ import { wireWallMs } from '../gossip/outbox.ts'
 import { isOfEarlierRelease } from '../gossip/peers.ts'
 import type { WriteFormat } from '../incomplete-writes.ts'
 import type { Address, CollectionTimer } from '../ports.ts'
-import type { Frame, SyncFrame } from '../wire/wire-fields.ts'
+import type { SyncFrame } from '../wire/wire-fields.ts'
 import { frameBytesWanted } from './record-frames.ts'
 import { type Round, SyncSession } from './sync-session.ts'
 import { SyncTimeout } from './sync-timeout.ts'
@@ -125,19 +125,13 @@ export class AntiEntropy {
   }
 
   /** Starts a session with a peer. Requires `isBusy` and `isServing` to be false. */
-  open(now: Now, peer: Address, { isOneWay = false } = {}): void {
+  open(now: Now, peer: Address): void {
     const { map, random } = this.#deps
     const session = new SyncSession(map, random.uint32(), peer, this.#deps)
-    session.isOneWay = isOneWay
     this.#opened = begin(now, session)
     this.#deps.counters.add('syncs_started')
     session.summarizeAll()
     this.#speak(now, this.#opened)
-  }
-
-  /** True if the frame belongs to the running one-way session. */
-  isOneWay(from: Address, frame: Frame): boolean {
-    return 'session' in frame && this.#find(from, frame.session)?.session.isOneWay === true
   }
 
   onFrame(now: Now, from: Address, frame: SyncFrame): void {

@@ -71,8 +71,6 @@ export class SyncSession {
   remaining = 0
   /** True if the peer has sent the last frame, so it has merged everything. */
   endedByPeer = false
-  /** True if this side takes the peer's records without sending its own. */
-  isOneWay = false
   #spokeMs: number | null = null
   #latencyMs = latencyMsMax
   readonly #map: RegisterMap
@@ -277,7 +275,6 @@ export class SyncSession {
     const queue = this.theyJoin && this.#isLog(entry.key) ? this.#logToSend : this.#toSend
     const theirs = this.#theirs.get(entry.key)
     if (this.#withheld) this.#withheld.push(entry.record)
-    else if (this.isOneWay) return
     else if (!theirs || (theirs.stamp !== entry.stamp && !this.#replaces(theirs, entry))) queue.set(entry.key, entry)
   }
 
