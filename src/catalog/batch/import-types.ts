@@ -12,6 +12,8 @@ export interface ImportOptions {
   readonly excluded?: ReadonlyMap<unknown, InputIssue | undefined>
   /** The flags before they were merged with the stored ones, which show what their author has named. */
   readonly sentFlags?: readonly unknown[]
+  /** Returns the environments that a flag's definition resets by omitting them. After `init`, all others are kept. */
+  readonly listResetEnvironments?: (flag: { readonly namespace: string; readonly key: string }) => readonly string[]
   /** Further registers of the same write. */
   readonly also?: readonly RegisterChange[]
   /** Skips invalid definitions and those that refer to them, and lists them in `skipped`. */

@@ -1,10 +1,13 @@
+import { findReplacedTargeting } from '../../authoring/edits/copy-settings.ts'
 import { withPart } from '../../authoring/edits/merge-edits.ts'
-import { partsOf, pathIn, placeOf } from '../../authoring/edits/parts.ts'
+import { environmentsOf, partsOf, pathIn, placeOf } from '../../authoring/edits/parts.ts'
 import { withSalt } from '../../authoring/edits/renamed.ts'
+import { withSettingsIn } from '../../authoring/edits/with-settings.ts'
 import { describeFinishedPlan, keepProgress, withoutProgress } from '../../authoring/releases/progress.ts'
 import { isObject } from '../../base/is-object.ts'
 import { type Steps, sortInSteps } from '../../base/pauses/steps.ts'
 import { defaultEnvironment } from '../../evaluation/model/effective-settings.ts'
+import { targetingProperties } from '../../evaluation/model/flag-properties.ts'
 import type { FlagDefinition, Rollout, SegmentDefinition } from '../../evaluation/model/model.ts'
 import { sameJson } from '../../evaluation/model/values/same-json.ts'
 import { withoutUndefined } from '../../evaluation/model/values/well-formed.ts'
@@ -33,8 +36,15 @@ const defaults: Readonly<Record<string, unknown>> = {
   fallthrough: { variation: 'on' },
 }
 
+/** Takes the place of the file's hash, for a setting that an apply has caused but the file does not spell out. */
+export const impliedMark = 'implied'
+
 /** Returns the base that applying this definition leaves. */
-export function* createBase({ body, definition }: FileEntry<Definition>, hasher: Hasher): Steps<Base> {
+export function* createBase(
+  { body, definition, stored }: FileEntry<Definition>,
+  before: Base | undefined,
+  hasher: Hasher,
+): Steps<Base> {
   const applied = yield* listComparable(definition)
   const base = new Map<string, readonly [string, string]>()
   for (const [path, value] of listSettings(body)) {
@@ -43,24 +53,54 @@ export function* createBase({ body, definition }: FileEntry<Definition>, hasher:
     if (Array.isArray(value)) yield
     base.set(path, [written, hasher.hash(applied.get(path))])
   }
+  // A top-level `rolloutPercentage` turns a new flag on. Adding or removing one later leaves the switch alone.
+  const isOn = (flag: Definition) => 'enabled' in flag && flag.enabled
+  const isImplied = isOn(definition) && (before?.has('enabled') || (stored ? isOn(stored) : !before))
+  if (!base.has('enabled') && (isImplied || before?.get('enabled')?.[0] === impliedMark))
+    base.set('enabled', [impliedMark, hasher.hash(true)])
+  // `production: {}` has no settings, but a revert has to know that the file named the environment.
+  for (const [name, own] of Object.entries(environmentsOf(body)))
+    if (Object.keys(own).length === 0) base.set(pathIn(name, ''), [hasher.hash(null), hasher.hash(null)])
+  return base
+}
+
+/**
+ * When the top level changes, `checkNamedEnvironments` copies its former settings into the declared environments that
+ * the file omits. Returns base entries for those copies, so that they do not pass for someone's changes.
+ */
+export function* recordCopies(
+  stored: FlagDefinition,
+  merged: FlagDefinition,
+  omitted: readonly string[],
+  hasher: Hasher,
+): Steps<Base> {
+  const base = new Map<string, readonly [string, string]>()
+  for (const environment of omitted) {
+    const copies = findReplacedTargeting(stored, merged, environment)
+    const paths = Object.keys(copies).map((name) => pathIn(environment, name))
+    if (paths.length === 0) continue
+    const values = yield* listComparable(withSettingsIn(merged, environment, copies))
+    for (const path of paths) base.set(path, [impliedMark, hasher.hash(values.get(path))])
+  }
   return base
 }
 
 export function hasFileChanged(path: string, before: Base, after: Base): boolean {
-  return [0, 1].every((index) => before.get(path)?.[index] !== after.get(path)?.[index])
+  if (before.get(path)?.[0] === impliedMark) return after.get(path)?.[0] !== impliedMark
+  return placeOf(path).name !== '' && [0, 1].every((index) => before.get(path)?.[index] !== after.get(path)?.[index])
 }
 
 /** Returns the paths that have changed in the cluster since the last apply. */
 export function* findClusterChanges(stored: Definition, base: Base, hasher: Hasher): Steps<ReadonlySet<string>> {
   const values = yield* listComparable(stored)
   const hasChanged = (path: string) => {
-    const [, applied] = base.get(path) ?? []
+    const [written, applied] = base.get(path) ?? []
     const value = values.get(path)
+    const isUnset = value === undefined || sameJson(value, defaults[placeOf(path).name])
+    if (written === impliedMark && isUnset) return false
     const finished = describeFinishedPlan(findRollout(value))
     if (finished && applied === hasher.hash({ rollout: finished })) return false
-    return applied
-      ? applied !== hasher.hash(value)
-      : value !== undefined && !sameJson(value, defaults[placeOf(path).name])
+    return applied ? applied !== hasher.hash(value) : !isUnset
   }
   return new Set([...values.keys(), ...base.keys()].filter(hasChanged))
 }
@@ -78,8 +118,13 @@ export function* mergeSettings(
   const changed: string[] = []
   const drift: Divergence[] = []
   const conflicts: Divergence[] = []
-  for (const path of new Set([...after.keys(), ...inCluster.keys()])) {
-    if (sameJson(inFile.get(path), inCluster.get(path))) continue
+  for (const path of new Set([...after.keys(), ...cluster.keys()])) {
+    if (sameJson(inFile.get(path), inCluster.get(path))) {
+      // An empty list has no effect yet, but in an environment it hides whatever the top level gets later.
+      const isEmptyList = !inFile.has(path) && targetingProperties.some((name) => name === placeOf(path).name)
+      if (isEmptyList && hasFileChanged(path, before ?? new Map(), after)) changed.push(path)
+      continue
+    }
     const divergence = { path, file: file.get(path), cluster: cluster.get(path) }
     if (!hasFileChanged(path, before ?? new Map(), after)) {
       if (clusterChanges.has(path)) drift.push(divergence)
@@ -101,12 +146,17 @@ function findRollout(setting: unknown): Rollout | undefined {
   return isObject(setting) ? (setting.rollout as Rollout | undefined) : undefined
 }
 
-/** Returns `target` with these settings from `source`. */
+/** Returns `target` with these settings from `source`. Removes an environment along with its last setting. */
 export function takeSettings<Target extends object>(target: Target, source: object, paths: readonly string[]): Target {
   const parts = partsOf(source)
-  return paths
+  const taken = paths
     .flatMap((path) => (placeOf(path).name === 'enabled' ? [path, path.replace(/enabled$/, 'switchSchedule')] : path))
     .reduce((result, path) => withPart(result, path, parts.get(path)), target)
+  const touched = new Set(paths.map((path) => placeOf(path).environment))
+  const environments = Object.entries(environmentsOf(taken)).filter(
+    ([name, own]) => !touched.has(name) || Object.keys(own).length > 0 || Object.hasOwn(environmentsOf(source), name),
+  )
+  return withPart(taken, 'environments', environments.length > 0 ? Object.fromEntries(environments) : undefined)
 }
 
 /** A switch and its schedule are one setting, because either can overrule the other. */

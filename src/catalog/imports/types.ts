@@ -13,14 +13,20 @@ export interface ImportRequest extends ImportScope, ThreeWayOptions {
   readonly mode: 'merge' | 'replace'
   readonly permissions: Permissions
   readonly threeWay?: boolean
+  readonly keepEnvironments?: boolean
 }
 
 export interface PreparedImport {
   /** Complete definitions, at the positions that they had in the file. */
   readonly document: Sections
-  readonly options?: Pick<ImportOptions, 'excluded' | 'sentFlags' | 'also'>
+  readonly options?: Pick<ImportOptions, 'excluded' | 'sentFlags' | 'listResetEnvironments' | 'also'>
   readonly warnings?: readonly Warning[]
   readonly report?: { readonly environments?: readonly string[]; readonly drift?: readonly Drift[] }
+}
+
+export interface MergedImport extends PreparedImport {
+  /** The environments that each flag's file had at the last three-way apply, by `resourceKey`. */
+  readonly appliedEnvironments?: ReadonlyMap<string, ReadonlySet<string>>
 }
 
 export interface ImportScope {

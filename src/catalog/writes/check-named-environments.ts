@@ -1,6 +1,7 @@
 import { findReplacedTargeting, targetingOf } from '../../authoring/edits/copy-settings.ts'
 import { withSettingsIn } from '../../authoring/edits/with-settings.ts'
 import { renamedVariations, withOwnRenamed, withRenamed } from '../../authoring/warnings/renamed-variations.ts'
+import type { Warning } from '../../authoring/warnings/warning.ts'
 import { resourceKey } from '../../base/register-keys.ts'
 import { defaultEnvironment, settingsIn } from '../../evaluation/model/effective-settings.ts'
 import { renamedTo } from '../../evaluation/model/former-key.ts'
@@ -33,7 +34,8 @@ export function* checkNamedEnvironments(write: PendingWrite): Iterable<Finding |
   const deleted = new Set(write.changes.filter(({ after }) => !after).map(resourceId))
   for (const change of flags) {
     const named = write.options.intentOf?.(change)?.named ?? nothingNamed
-    yield typeof named === 'string' ? undefined : findUnnamed(write, change, named, { losses, deleted })
+    if (typeof named !== 'string') yield* findUnnamed(write, change, named, { losses, deleted })
+    yield
   }
 }
 
@@ -48,17 +50,16 @@ function findUnnamed(
   change: ResourceChange,
   named: Named,
   { losses, deleted }: { readonly losses: readonly VariationLoss[]; readonly deleted: ReadonlySet<string> },
-): Finding | undefined {
+): readonly Finding[] {
   const { namespace } = change
   const known = () => listEnvironments(ruleset, { namespace, permissions })
-  const reject = (paths: readonly string[], message: string) => ({
-    change,
-    faults: paths.map((path) => ({ path, message })),
-  })
+  const reject = (paths: readonly string[], message: string) => [
+    { change, faults: paths.map((path) => ({ path, message })) },
+  ]
   const pathOf = (name: string) => joinPath('environments', name)
   const unknown = named.environments.filter((name) => ruleset.environment(namespace, name) !== name)
   if (unknown.length > 0) return reject(unknown.map(pathOf), `does not exist. Create it, or use ${known()}`)
-  if (!change.before || renamedTo(change.before) !== undefined) return undefined
+  if (!change.before || renamedTo(change.before) !== undefined) return []
 
   const after = change.after as FlagDefinition
   const { before, usesRemoved } = applyLosses(change, losses)
@@ -94,7 +95,14 @@ function findUnnamed(
   const unplaced = topLevel.filter(([, setting]) => !usesRemoved(setting)).map(([name]) => name)
   if (names.length === 0 && isSwitched(before, after)) unplaced.push('enabled')
   if (unplaced.length > 0) return reject(unplaced, `needs an environment: set it in \`environments\` for ${known()}`)
-  return keep(after) === after ? undefined : { change, faults: [], adjust: keep }
+  if (keep(after) === after) return []
+  const warnings = named.isDefinition ? omitted.map(([name]) => warnOfKeptSettings(name)) : []
+  return [{ change, faults: [], adjust: keep }, ...warnings.map((warning) => ({ change, faults: [], warning }))]
+}
+
+function warnOfKeptSettings(environment: string): Warning {
+  const message = `keeps its settings, because the definition omits it. To reset them, add "${environment}": {} to environments`
+  return { code: 'ENVIRONMENT_KEPT', path: joinPath('environments', environment), message }
 }
 
 /** Gives the stored flag the write's new variation names, so that a rename alone does not count as a change. */

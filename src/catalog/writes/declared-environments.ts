@@ -99,8 +99,9 @@ export function removesVariation(patch: unknown): boolean {
   return isObject(patch) && isObject(patch.variations) && Object.values(patch.variations).includes(null)
 }
 
-export function namedByDefinition(body: unknown): Named {
-  return { environments: readEnvironmentNames(body), isDefinition: true }
+/** `reset` has the environments that the definition omits on purpose. */
+export function namedByDefinition(body: unknown, reset: readonly string[] = []): Named {
+  return { environments: [...readEnvironmentNames(body), ...reset], isDefinition: true }
 }
 
 function setsTopLevel(patch: unknown): boolean {

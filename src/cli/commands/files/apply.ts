@@ -129,9 +129,16 @@ async function post(
     dryRun: dryRun ? 'true' : undefined,
   }
   const condition = ifMatch === undefined ? {} : { ifMatch }
+  const request = { method: 'POST', path: '/import', query, body: JSON.stringify(document), ...condition } as const
+  // Unlike `import --mode replace`, pruning only deletes whole flags and segments.
+  const keepEnvironments = prune && !threeWay ? 'true' : undefined
   try {
-    const body = JSON.stringify(document)
-    return (await api.request({ method: 'POST', path: '/import', query, body, ...condition })) as ImportReport
+    return (await api.request({ ...request, query: { ...query, keepEnvironments } }).catch((error) => {
+      const isOlderNode =
+        error instanceof RejectedError && error.status === 400 && error.message.includes('keepEnvironments')
+      if (isOlderNode) return api.request(request)
+      throw error
+    })) as ImportReport
   } catch (error) {
     throw error instanceof RejectedError ? error.with(error.faults.map(placed)) : error
   }

@@ -43,6 +43,9 @@ const importQuery = writeQuery.extend({
     .describe('With threeWay: the side that wins if both changed a setting'),
   dryRun: trueOrFalse.describe('Write nothing, and tell what would change. Needs only the role read'),
   keepUnset: trueOrFalse.describe('Keep the switch, rules and environments of flags that the document does not set'),
+  keepEnvironments: trueOrFalse.describe(
+    'With mode=replace, after init: do not reset inheriting environments that a flag omits',
+  ),
   turnOn: trueOrFalse.describe('Turn flags on as the document says, even after their kill switch was used'),
   skipInvalid: trueOrFalse.describe('Leave out what is not valid, and list it in `skipped`'),
 })
