@@ -45,8 +45,8 @@ export function addSwitchCommands(program: Command, start: Start): void {
         const change = { ...options, enabled, startedMs: Date.now() }
         if (at === undefined) {
           const { keys, flags } = await followRenames(session, named)
-          // A node keeps the schedule of a flag that is already on, unless the patch removes it.
-          const settings = enabled ? { enabled, switchSchedule: null } : { enabled }
+          // Unless the patch removes the schedule itself, a node warns about it, and keeps it for a flag that is already on.
+          const settings = { enabled, switchSchedule: null }
           return writeSwitches(session, flags, new Map(keys.map((key) => [key, settings])), change)
         }
         await editFlags(session, named, (flags, conditional) => {
