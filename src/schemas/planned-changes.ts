@@ -74,6 +74,10 @@ export const importReport = z.looseObject({
   approvals: requiredApprovals,
   changes: z.array(plannedChange).optional().describe('Only for a dry run: the changes, deletions first'),
   changesLeftOut: z.int().optional().describe('Number of changes omitted from the response'),
+  changedNamespaces: z
+    .array(z.string())
+    .optional()
+    .describe("The namespaces with changes, unless that is only the request's own"),
   environments: z
     .array(z.string())
     .optional()

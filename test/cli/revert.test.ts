@@ -98,6 +98,19 @@ test('replacing the flags with an export resets environments that inherit', asyn
   expect(await run('export')).toEqual(before)
 })
 
+test('the preview and the summary of an import name each namespace', async () => {
+  const { run } = await createMesh('init production', 'create pay -n shop', 'create pay -n billing')
+  const file = join(temporaryFolder(), 'then.json')
+  expect((await run('export', file)).err).toMatch(/namespaces billing.* shop/)
+  for (const namespace of ['shop', 'billing']) await run(`on pay -e production -n ${namespace}`)
+  expect((await run('import --dry-run', file)).out).toMatch(
+    /namespace billing:\n~ flag pay.*namespace shop:\n~ flag pay/s,
+  )
+  const { out } = await run('import', file)
+  expect(out).toContain('Namespaces with changes: billing, shop')
+  expect(out).toContain('pay (namespace billing) in production: Off')
+})
+
 type Mesh = Awaited<ReturnType<typeof createMesh>>
 
 const environments = ['default', 'staging', 'production', 'pr-1']

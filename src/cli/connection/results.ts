@@ -58,11 +58,12 @@ export class Results {
     // The write has succeeded, also if its flag is deleted by now.
     const read = await Promise.all(names.map((name) => readFlag(api, name).catch(() => undefined)))
     const found = read.filter((one) => one !== undefined).filter(({ flag }) => renamedTo(flag) === undefined)
-    const lines = found.flatMap(({ flag, environments }) =>
-      linesOf(flag, this.#shownOf(flag, environments)).map((line) =>
-        found.length > 1 ? `${flag.key} in ${line}` : line,
-      ),
-    )
+    const hasSeveralNamespaces = new Set(this.#written.map(({ namespace }) => namespace)).size > 1
+    const lines = found.flatMap(({ flag, environments }) => {
+      const name = hasSeveralNamespaces ? `${flag.key} (namespace ${flag.namespace})` : flag.key
+      const prefix = found.length > 1 || hasSeveralNamespaces ? `${name} in ` : ''
+      return linesOf(flag, this.#shownOf(flag, environments)).map((line) => prefix + line)
+    })
     return lines.map((line) => `${printable(line)}\n`).join('')
   }
 

@@ -14,6 +14,7 @@ type Counts = Readonly<Record<'created' | 'updated' | 'unchanged' | 'deleted', n
 
 interface Change {
   readonly kind: string
+  readonly namespace?: string
   readonly key: string
   readonly change: 'created' | 'updated' | 'deleted'
   /** The definitions. Absent if the response of the node would be too long. */
@@ -28,6 +29,8 @@ type Drift = NonNullable<ApiResponse<'importReport'>['drift']>[number]
 /** The response of an import. */
 export interface ImportReport {
   readonly environments?: readonly string[]
+  /** Absent if only the request's own namespace changes. */
+  readonly changedNamespaces?: readonly string[]
   readonly drift?: readonly Drift[]
   readonly format?: string
   readonly flags: Counts
@@ -67,6 +70,7 @@ export function sumOf(first: ImportReport, second: ImportReport): ImportReport {
     segments: combine(first.segments, second.segments, 1),
     changes: both(first.changes, second.changes),
     changesLeftOut: leftOut > 0 ? leftOut : undefined,
+    changedNamespaces: both(first.changedNamespaces, second.changedNamespaces),
     skipped: both(first.skipped, second.skipped),
     warnings: both(first.warnings, second.warnings),
     approvals: both(first.approvals, second.approvals),
@@ -77,7 +81,7 @@ export function sumOf(first: ImportReport, second: ImportReport): ImportReport {
 
 /** Returns the report without the changes of another one, which it contains. */
 export function differenceOf(whole: ImportReport, part: ImportReport): ImportReport {
-  const nameOf = ({ kind, key }: Change) => `${kind} ${key}`
+  const nameOf = ({ kind, namespace, key }: Change) => `${kind} ${namespace} ${key}`
   const known = new Set(part.changes?.map(nameOf))
   const changes = whole.changes?.filter((change) => !known.has(nameOf(change)))
   const flags = combine(whole.flags, part.flags, -1)
@@ -102,13 +106,24 @@ export function describeReport(report: ImportReport, { columns }: Pick<Terminal,
     row('segments', segments),
   ])
   return [
-    ...changes.map((change) => describeChange(change, columns === undefined ? listPaths : listSentences)),
+    ...listByNamespace(changes, (change) => describeChange(change, columns === undefined ? listPaths : listSentences)),
     changesLeftOut > 0 ? `… and ${changesLeftOut} more changes\n` : '',
-    ...(report.drift ?? []).map((drift) => `drift: ${printable(describeDrift(drift))}\n`),
+    ...listByNamespace(report.drift ?? [], (drift) => `drift: ${printable(describeDrift(drift))}\n`),
     warningLines([...warnings, ...approvals.map(needsApproval)]),
     ...skipped.map(({ path, message }) => `skipped: ${printable(`${path} ${message}`)}\n`),
+    report.changedNamespaces ? `Namespaces with changes: ${printable(report.changedNamespaces.join(', '))}\n` : '',
     table,
   ].join('')
+}
+
+/** Adds a heading for each namespace, unless `default` is the only one. */
+function listByNamespace<Item extends Pick<Change, 'namespace'>>(
+  items: readonly Item[],
+  describe: (item: Item) => string,
+): readonly string[] {
+  const groups = Map.groupBy(items, ({ namespace = 'default' }) => namespace)
+  if (groups.size === 1 && groups.has('default')) return items.map(describe)
+  return [...groups].flatMap(([namespace, own]) => [`namespace ${printable(namespace)}:\n`, ...own.map(describe)])
 }
 
 /** Returns the warning of a dry run about a protected environment. */

@@ -83,7 +83,10 @@ function byHand(id: string, places: readonly Place[]): string {
   const hasAttribute = places.some(({ attribute }) => attribute !== undefined)
   const advice = hasAttribute ? 'If one of these attributes names users, add it with --attribute.\n' : ''
   const withdraw = places.some(({ kind }) => kind === 'proposal') ? ', and withdraw the proposals' : ''
-  return `Change these places by hand${withdraw}:\n${tableOf(id, places)}${advice}`
+  const access = places.some(({ isReadOnly }) => isReadOnly)
+    ? 'Where you only have read access, ask someone who can write to run this command.\n'
+    : ''
+  return `Change these places by hand${withdraw}:\n${tableOf(id, places)}${advice}${access}`
 }
 
 function tableOf(id: string, places: readonly Place[]): string {

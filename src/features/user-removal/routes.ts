@@ -1,16 +1,19 @@
 import { z } from 'zod'
+import { includesAll } from '../../base/confinement.ts'
 import { forEachYielding } from '../../base/pauses/yield-every.ts'
 import type { Permissions } from '../../catalog/audit-log/permissions.ts'
 import { type Revision, withoutProvenance } from '../../catalog/model/resource-change.ts'
 import { findWholeKey } from '../../catalog/model/segment-parts.ts'
 import type { Flag, Segment } from '../../evaluation/model/model.ts'
+import type { Ruleset } from '../../evaluation/ruleset/ruleset.ts'
 import { type Access, overviewing } from '../../http/access/access.ts'
+import { findReadPermissions } from '../../http/access/select-grants.ts'
 import { invalid } from '../../http/openapi/operation.ts'
 import { ackFields, approvalFields, key, reason, trueOrFalse } from '../../http/schemas.ts'
 import type { RouteServices } from '../../http/services.ts'
 import type { App } from '../../http/types.ts'
 import { sendChanges } from '../../http/writes/writing.ts'
-import type { OpenProposal } from './model/find-user.ts'
+import type { OpenProposal, User } from './model/find-user.ts'
 import { type Place, placesInProposal, withoutUser } from './model/find-user.ts'
 import { removalResponse } from './schemas.ts'
 
@@ -70,10 +73,9 @@ export function removalRoute(
           revise(held) {
             const places: Place[] = []
             const next = held && withoutUser(user, { kind, resource: permissions.flag(held as Flag | Segment) }, places)
-            const shownKey = kind === 'flag' ? key : findWholeKey(key, (name) => ruleset.segment(namespace, name))
             found.set(
               revision,
-              places.map((place) => ({ ...place, key: shownKey })),
+              places.map((place) => withWholeKey(ruleset, place)),
             )
             return held && next && places.some(({ isRemovable }) => isRemovable)
               ? permissions.complete(held, next)
@@ -85,10 +87,7 @@ export function removalRoute(
 
       const written = await reply.runWrite(async (options) => {
         found.clear()
-        const all = (permissions.namespacesAsked(query.namespace) ?? ruleset.namespaces()).flatMap((namespace) => [
-          ...ruleset.flags(namespace).map((flag) => ['flag', flag] as const),
-          ...ruleset.segments(namespace).map((segment) => ['segment', segment] as const),
-        ])
+        const all = listResources(ruleset, permissions.namespacesAsked(query.namespace))
         const revisions: Revision[] = []
         await forEachYielding(all, ([kind, resource]) => {
           const revision = revisionOf(kind, resource)
@@ -97,13 +96,18 @@ export function removalRoute(
         return catalog.applyBatch(revisions, { ...options, change: 'updated', intentOf: () => ({ named: 'user' }) })
       })
       const places = [...found.values()].flat()
-      await forEachYielding(await listProposals(permissions), ({ id, changes }) => {
+      const readable = findReadPermissions(request) ?? permissions
+      // If the caller can write to only one namespace, `query` has it even though the URL does not.
+      const asked = new URLSearchParams(request.url.split('?')[1]).get('namespace') ?? undefined
+      if (readable !== permissions && permissions.isRestricted)
+        places.push(...(await findReadOnlyPlaces(ruleset, user, asked, { readable, writable: permissions })))
+      await forEachYielding(await listProposals(readable), ({ id, changes }) => {
         const seen = changes
-          .filter(({ namespace }) => (query.namespace ?? namespace) === namespace)
+          .filter(({ namespace }) => (asked ?? namespace) === namespace)
           .map(({ before, after, ...name }) => ({
             ...name,
-            before: permissions.flag(before ?? {}),
-            after: permissions.flag(after ?? {}),
+            before: readable.flag(before ?? {}),
+            after: readable.flag(after ?? {}),
           }))
         places.push(...placesInProposal(user, { id, changes: seen }))
       })
@@ -112,4 +116,36 @@ export function removalRoute(
       return sendChanges(reply, { ...written, value: { removed, left, warnings, approvals } }, warningCollector)
     },
   })
+}
+
+function listResources(ruleset: Ruleset, namespaces: readonly string[] = ruleset.namespaces()) {
+  return namespaces.flatMap((namespace) => [
+    ...ruleset.flags(namespace).map((flag) => ['flag', flag] as const),
+    ...ruleset.segments(namespace).map((segment) => ['segment', segment] as const),
+  ])
+}
+
+/** Names a long segment rather than the part that holds the user. */
+function withWholeKey(ruleset: Ruleset, place: Place): Place {
+  const { kind, namespace, key } = place
+  return kind === 'flag' ? place : { ...place, key: findWholeKey(key, (name) => ruleset.segment(namespace, name)) }
+}
+
+/** Someone with several grants can find a user in more places than they may change. */
+async function findReadOnlyPlaces(
+  ruleset: Ruleset,
+  user: User,
+  asked: string | undefined,
+  { readable, writable }: Record<'readable' | 'writable', Permissions>,
+): Promise<readonly Place[]> {
+  const places: Place[] = []
+  await forEachYielding(listResources(ruleset, readable.namespacesAsked(asked)), ([kind, resource]) => {
+    withoutUser(user, { kind, resource: readable.flag(withoutProvenance(resource)) }, places)
+  })
+  return places
+    .filter(
+      ({ namespace, path }) =>
+        !includesAll(writable.namespaces, [namespace]) || !writable.within(namespace).seesPath(path),
+    )
+    .map((place) => ({ ...withWholeKey(ruleset, place), isRemovable: false, isReadOnly: true }))
 }

@@ -11,6 +11,7 @@ const places = () =>
       path: z.string(),
       attribute: z.string().optional(),
       isRemovable: z.boolean(),
+      isReadOnly: z.boolean().optional().describe('True if the caller can see this place, but not change it'),
     }),
   )
 
@@ -18,7 +19,9 @@ const places = () =>
 export const removalResponse = () =>
   z.object({
     removed: places(),
-    left: places().describe('Places that a person must change, because the value can mean others'),
+    left: places().describe(
+      'Places that a person must change, because the value can mean others or the caller cannot write there',
+    ),
     warnings,
     approvals: requiredApprovals,
   })

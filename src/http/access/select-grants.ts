@@ -84,6 +84,11 @@ export function permissionsWithRole(
   return grants.length > 0 ? new Permissions(combineGrants(grants)) : undefined
 }
 
+/** Returns all that a caller with several grants can read, which can be more than a write request covers. */
+export function findReadPermissions({ caller }: Pick<FastifyRequest, 'caller'>): Permissions | undefined {
+  return caller?.grants && permissionsWithRole(caller, 'read')
+}
+
 export function hasRole(holder: { readonly role: Role }, role: Role): boolean {
   return roles.indexOf(holder.role) >= roles.indexOf(role)
 }

@@ -1,11 +1,12 @@
 import type { Command } from 'commander'
+import { firstNames } from '../../../base/text/list-text.ts'
 import { withMarks } from '../../../formats/export-marks.ts'
 import { addConnectionOptions, type Start, yamlOf } from '../../connection/session.ts'
 import { replaceFile } from '../../output/replace-file.ts'
 
 interface RulesetDocument {
-  readonly flags: readonly unknown[]
-  readonly segments: readonly unknown[]
+  readonly flags: readonly { readonly namespace: string }[]
+  readonly segments: readonly { readonly namespace: string }[]
 }
 
 interface ExportOptions {
@@ -31,8 +32,10 @@ export function addExportCommand(program: Command, start: Start): void {
       await replaceFile(file, content)
       const counts = { flags: document.flags.length, segments: document.segments.length }
       const found = `${quantity(counts.flags, 'flag')} and ${quantity(counts.segments, 'segment')}`
+      const names = [...new Set([...document.flags, ...document.segments].map((one) => one.namespace))]
+      const several = names.length > 1 ? ` of the namespaces ${firstNames(names, 10)}` : ''
       // The namespace can come from a variable or a profile.
-      terminal.err(`Wrote ${found}${namespace ? ` of the namespace ${namespace}` : ''} to ${file}.\n`)
+      terminal.err(`Wrote ${found}${namespace ? ` of the namespace ${namespace}` : several} to ${file}.\n`)
       await print({ file, ...counts }, () => '')
     }),
   )

@@ -19,6 +19,8 @@ export interface Place {
   readonly attribute?: string
   /** False if other users could get another variation without it: only a person can decide what replaces it. */
   readonly isRemovable: boolean
+  /** True if the caller can see this place, but not change it. */
+  readonly isReadOnly?: boolean
 }
 
 type Named = Pick<FlagDefinition, 'namespace' | 'key'>

@@ -8,6 +8,7 @@ import { yieldEvery } from '../../../base/pauses/yield-every.ts'
 import { firstNames } from '../../../base/text/list-text.ts'
 import type { Permissions } from '../../../catalog/audit-log/permissions.ts'
 import { prepareImport } from '../../../catalog/imports/prepare-import.ts'
+import { checkReadOnlyParts, omitReadOnlyParts } from '../../../catalog/imports/read-only-parts.ts'
 import type { ImportOptions } from '../../../catalog/ports.ts'
 import {
   declaredEnvironments,
@@ -15,6 +16,7 @@ import {
   requireEnvironment,
   resolveEnvironment,
 } from '../../../catalog/writes/declared-environments.ts'
+import type { WriteOptions } from '../../../catalog/writes/write-options.ts'
 import { defaultEnvironment } from '../../../evaluation/model/effective-settings.ts'
 import type { FileCoverage } from '../../../evaluation/model/flag-properties.ts'
 import { findLongNumber } from '../../../evaluation/model/values/whole-numbers.ts'
@@ -24,6 +26,7 @@ import { isCollection, wholeDocument, withoutEmpty } from '../../../formats/comb
 import { detectFormat } from '../../../formats/detect-format.ts'
 import { lacksSegmentsError, lacksSegmentsWarning } from '../../../formats/export-marks.ts'
 import { writing } from '../../access/access.ts'
+import { findReadPermissions } from '../../access/select-grants.ts'
 import * as examples from '../../openapi/examples.ts'
 import { ifMatch, invalid } from '../../openapi/operation.ts'
 import { key, trueOrFalse, writeQuery } from '../../schemas.ts'
@@ -89,17 +92,19 @@ export function importRoute(app: App, { catalog, budgets, warningCollector }: Ro
         const { document: file, coverage, ...read } = await readDocument(body, { format, namespace, skipInvalid })
         const environment = findTarget(catalog.ruleset, request.query, request.permissions, coverage)
         if (environment === undefined) warnings.push(...warnOfMissingTarget(catalog.ruleset, coverage))
-        const prepare = () =>
+        const readable = findReadPermissions(request)?.within(namespace)
+        const writablePart = readable && !coverage ? omitReadOnlyParts(file, namespace, request.permissions) : undefined
+        const prepare = (document: unknown, permissions: Permissions) =>
           yieldEvery(
-            prepareImport(catalog, file, {
+            prepareImport(catalog, document, {
               ...request.query,
               environment,
               coverage,
-              permissions: request.permissions,
+              permissions,
               nowMs: nodeTime.wallMs(),
             }),
           )
-        const ahead = await prepare()
+        const ahead = await prepare(writablePart ?? file, request.permissions)
         const parsed = await catalog.parseImport(ahead.document, namespace, {
           permissions: request.permissions,
           keepUnset,
@@ -107,14 +112,13 @@ export function importRoute(app: App, { catalog, budgets, warningCollector }: Ro
         })
         const settings = {
           ...read,
-          parsed,
           keepUnset,
           turnOn,
           skipInvalid,
           warnings: [...warnings, ...(read.warnings ?? [])],
         }
-        const written = await reply.runWrite(async (options) => {
-          const prepared = await prepare()
+        async function importFile(document: unknown, options: WriteOptions & ImportOptions) {
+          const prepared = await prepare(document, options.permissions)
           const run = (kind = options.kind) =>
             catalog.importDocument(prepared.document, mode, namespace, {
               ...options,
@@ -126,7 +130,20 @@ export function importRoute(app: App, { catalog, budgets, warningCollector }: Ro
           if (lacksSegments && mode === 'replace' && (await run('preview')).value.segments.deleted > 0)
             throw new FlagsError('MALFORMED', lacksSegmentsError)
           const result = await run()
-          return { ...result, value: { format, ...result.value, ...prepared.report } }
+          const changedNamespaces = [...new Set(result.changes.map((change) => change.namespace))].sort()
+          const isElsewhere = changedNamespaces.some((name) => name !== namespace)
+          return {
+            ...result,
+            value: { format, ...result.value, ...prepared.report, ...(isElsewhere && { changedNamespaces }) },
+          }
+        }
+        const written = await reply.runWrite(async (options) => {
+          if (!readable || !writablePart) return importFile(file, { ...options, parsed })
+          const whole = await importFile(file, { ...options, permissions: readable, kind: 'preview' })
+          checkReadOnlyParts(whole.changes, options.permissions)
+          const result = await importFile(writablePart, { ...options, parsed })
+          // Skipped definitions are identified by their position in the whole file.
+          return { ...result, value: { ...result.value, skipped: whole.value.skipped } }
         })
         return sendChanges(reply, written, warningCollector)
       },
