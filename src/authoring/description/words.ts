@@ -29,3 +29,7 @@ export function isolated(text: string): string {
 export function isSentence(message: string): boolean {
   return /^[A-Z][a-z]+ .*\.(?: |$)/.test(message)
 }
+
+export function shorten(text: string, charactersMax: number): string {
+  return text.length > charactersMax ? `${text.slice(0, charactersMax).toWellFormed()}…` : text
+}

@@ -105,8 +105,8 @@ export class SegmentTests {
  * itself.
  */
 export function compileSegment(segment: SegmentDefinition, compilation: Compilation, at = ''): Test {
-  const included = new Set(segment.included)
-  const excluded = new Set(segment.excluded)
+  const included = toUserSet(segment.included)
+  const excluded = toUserSet(segment.excluded)
   const hide = compileHideId(segment.idSalt)
   const test = segment.if ? compileCondition(segment.if, `${at}if`, compilation) : undefined
   return (context, nowMs, trace) => {
@@ -124,6 +124,16 @@ export function compileSegment(segment: SegmentDefinition, compilation: Compilat
     if (trace) return testWhole(segment, at, (steps) => test(context, nowMs, steps), trace)
     return test(context, nowMs, trace)
   }
+}
+
+const noUsers: readonly string[] = []
+const userSets = new WeakMap<readonly string[], ReadonlySet<string>>()
+
+/** Returns the same set for the same list, so that previewing a change does not copy a long segment. */
+export function toUserSet(users = noUsers): ReadonlySet<string> {
+  const set = userSets.get(users) ?? new Set(users)
+  userSets.set(users, set)
+  return set
 }
 
 /** Segments apply to all environments, but the results of flags differ between them. */

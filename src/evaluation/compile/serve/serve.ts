@@ -142,7 +142,7 @@ function forAll(share: Share): Evaluation {
 }
 
 const lastBucket = 9_999.9
-const coverageSeed = 1
+export const coverageSeed = 1
 
 /** For explanations. */
 function attributesText(bucketBy: string | readonly string[]): string {

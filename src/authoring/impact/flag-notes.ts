@@ -1,0 +1,54 @@
+import { isForPages } from '../../evaluation/model/available-to.ts'
+import { pickTargeting, settingsIn } from '../../evaluation/model/effective-settings.ts'
+import type { FlagDefinition } from '../../evaluation/model/model.ts'
+import { pendingSteps } from '../../evaluation/model/pending-steps.ts'
+import { rolloutIn, servedIn } from '../../evaluation/model/served.ts'
+import { sameJson } from '../../evaluation/model/values/same-json.ts'
+import { describeShares } from '../description/settings-text.ts'
+import { listed } from '../description/words.ts'
+import type { Note } from './impact.ts'
+import type { Sides } from './snapshot.ts'
+
+/** Explains what a change to a flag does that no evaluation shows, and why it may do nothing yet. */
+export function* listFlagNotes(
+  [before, after]: Sides<FlagDefinition | undefined>,
+  environment: string,
+  nowMs: number,
+): Generator<Note> {
+  if (!after || before === after) return
+  if (before && isForPages(before) !== isForPages(after)) {
+    const message = isForPages(after)
+      ? 'Browser apps start receiving the flag.'
+      : 'Browser apps no longer receive the flag, and use the default in their code.'
+    yield { code: 'BROWSERS', message }
+  }
+  const [oldSteps, steps] = [before, after].map((flag) => flag && describeUndatedSteps(flag, environment, nowMs))
+  if (steps !== oldSteps)
+    yield {
+      code: 'LATER_STEPS',
+      message: steps ? `Later, the rollout ${steps}.` : `The rollout no longer ${oldSteps}.`,
+    }
+  const readTargeting = (flag: FlagDefinition) => pickTargeting(settingsIn(flag, environment).targeting)
+  if (
+    before &&
+    staysOff(before, environment, nowMs) &&
+    staysOff(after, environment, nowMs) &&
+    !sameJson(readTargeting(before), readTargeting(after))
+  )
+    yield { code: 'OFF', message: 'The flag is off, so its targeting has no effect until you turn it on.' }
+}
+
+function staysOff(flag: FlagDefinition, environment: string, nowMs: number): boolean {
+  const turnsOn = settingsIn(flag, environment).switchSchedule.some(
+    ({ at, enabled }) => enabled && Date.parse(at) > nowMs,
+  )
+  return !turnsOn && !servedIn(flag, environment, nowMs).enabled
+}
+
+function describeUndatedSteps(flag: FlagDefinition, environment: string, nowMs: number): string | undefined {
+  const rollout = rolloutIn(flag, environment)
+  if (staysOff(flag, environment, nowMs)) return undefined
+  if (rollout?.bandit) return 'shifts users to the best variation automatically'
+  const steps = pendingSteps(rollout, nowMs).flatMap(({ at, weights }) => (at ? [] : describeShares(flag, weights)))
+  return steps.length > 0 ? `advances to ${listed(steps)} automatically` : undefined
+}
