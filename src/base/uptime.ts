@@ -10,16 +10,9 @@ const periodsMax = 24
 export class Uptime {
   #periods: readonly Period[]
   #servingSinceMs: number | undefined
-  #stoppedMs: number | undefined
 
   constructor(stored: readonly Period[] = []) {
     this.#periods = unite(stored)
-    this.#stoppedMs = this.#periods.at(-1)?.[1]
-  }
-
-  /** Since when this node itself has not been serving. Undefined if it is, or does not know. */
-  get stoppedMs(): number | undefined {
-    return this.isServing ? undefined : this.#stoppedMs
   }
 
   get isServing(): boolean {
@@ -30,12 +23,6 @@ export class Uptime {
     this.#servingSinceMs ??= Math.floor(nowMs)
   }
 
-  stopServing(atMs: number): void {
-    this.#periods = this.list(atMs)
-    this.#servingSinceMs = undefined
-    this.#stoppedMs = Math.floor(atMs)
-  }
-
   add(periods: readonly Period[]): void {
     this.#periods = unite([...this.#periods, ...periods])
   }
@@ -43,22 +30,6 @@ export class Uptime {
   list(nowMs: number): readonly Period[] {
     const sinceMs = this.#servingSinceMs
     return sinceMs === undefined ? this.#periods : unite([...this.#periods, [sinceMs, Math.floor(nowMs)]])
-  }
-
-  /** Returns the gaps between the periods, including one that lasts until now. */
-  outages(nowMs: number): readonly Period[] {
-    const periods = unite([...this.list(nowMs).filter(([fromMs]) => fromMs <= nowMs), [nowMs, nowMs]])
-    return periods.slice(1).map(([fromMs], index) => [(periods[index] as Period)[1], fromMs])
-  }
-
-  /** True if the periods show that the cluster was serving during what this node takes for an outage. */
-  isContradicted(periods: readonly Period[], sinceMs: number, nowMs: number): boolean {
-    const combined = new Uptime([...this.list(nowMs), ...periods])
-    return this.downtimeSince(sinceMs, nowMs) - combined.downtimeSince(sinceMs, nowMs) >= gapMsMin
-  }
-
-  downtimeSince(sinceMs: number, nowMs: number): number {
-    return this.outages(nowMs).reduce((sum, [from, until]) => sum + Math.max(0, until - Math.max(from, sinceMs)), 0)
   }
 }
 

@@ -2,8 +2,8 @@ import type { CatalogCore } from '../catalog/catalog.ts'
 import type { App } from '../http/types.ts'
 import type { Replica } from '../replica/ports.ts'
 import { joinMesh } from './join-mesh.ts'
+import { answerMissingNodes } from './node-services.ts'
 import { PeerGate } from './recovery/peer-gate.ts'
-import { isPullResponse } from './recovery/peer-reader.ts'
 import type { Recovery } from './recovery/recovery.ts'
 import { answerRestoreQuestion, restoreAtStartup, type StartupRestoreDeps } from './restore/startup-restore.ts'
 import { logMember } from './telemetry/event-log.ts'
@@ -26,18 +26,12 @@ export async function connectReplica(url: string, deps: ConnectDeps): Promise<()
   })
   mesh.questions.answerer = async (question) =>
     recovery.answer(question) ??
+    answerMissingNodes(question, mesh.membership) ??
     deps.catalog.reservations.answer(question) ??
     answerRestoreQuestion(question, deps) ??
     app.answerNode(question)
   mesh.onPacket((from, packet) => isRestoring || gate.onMessage(from, () => replica.onPacket(now(), from, packet)))
-  mesh.onBulk((from, frame) => {
-    if (!isRestoring)
-      gate.onMessage(
-        from,
-        () => replica.onBulk(now(), from, frame),
-        () => isPullResponse(frame),
-      )
-  })
+  mesh.onBulk((from, frame) => isRestoring || gate.onMessage(from, () => replica.onBulk(now(), from, frame)))
   mesh.membership.onMember((event) => {
     logMember(logger, event)
     gate.onMember(event)

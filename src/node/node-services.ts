@@ -1,18 +1,36 @@
+import { isObject } from '../base/is-object.ts'
 import { KeyUses } from '../counters/key-uses.ts'
 import { isLive } from '../mesh/membership/member-table.ts'
+import type { Mesh } from '../mesh/mesh.ts'
 import type { Membership } from '../replica/ports.ts'
 import type { NodeServices } from './feature.ts'
 
 /** Adds the services that derive from the counters and from the members of the mesh. */
 export function createNodeServices(
-  given: Omit<NodeServices, 'keyUses' | 'outOfReach' | 'rank'>,
-  membership: Membership,
+  given: Omit<NodeServices, 'keyUses' | 'outOfReach' | 'peersMissNodes' | 'rank'>,
+  { membership, questions }: Pick<Mesh, 'membership' | 'questions'>,
 ): NodeServices {
-  const { counting } = given
+  const { counting, rules } = given
   const keyUses = new KeyUses(counting.newRun())
   counting.add(keyUses)
   counting.listen(({ key, value }) => keyUses.take(key, value))
-  return { ...given, keyUses, rank: () => computeRank(membership), outOfReach: () => countDeadNodes(membership) }
+  return {
+    ...given,
+    keyUses,
+    rank: () => computeRank(membership),
+    outOfReach: () => countDeadNodes(membership),
+    async peersMissNodes() {
+      const answers = await Promise.all(
+        rules.peers().map(({ address }) => questions.ask(address, { missesNodes: true })),
+      )
+      return answers.includes(true)
+    },
+  }
+}
+
+/** Answers `peersMissNodes`. Returns undefined for other questions. */
+export function answerMissingNodes(question: unknown, membership: Membership): boolean | undefined {
+  return isObject(question) && question.missesNodes ? countDeadNodes(membership) > 0 : undefined
 }
 
 function countDeadNodes(membership: Membership): number {

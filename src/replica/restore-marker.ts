@@ -1,6 +1,5 @@
 import { wallMsOf } from '../base/register.ts'
 import { restoreMarkerKey } from '../base/register-keys.ts'
-import type { Period } from '../base/uptime.ts'
 import type { RegisterRecord } from '../crdt/register.ts'
 import { makeStamp, noStamp } from '../crdt/stamp.ts'
 import type { Collection, NodeId } from './ports.ts'
@@ -8,8 +7,6 @@ import type { Collection, NodeId } from './ports.ts'
 /** Describes the cluster's latest restore. It replicates with the data. */
 export interface RestoreMarker {
   readonly backupWallMs: number
-  /** When the cluster had been serving flags before the backup. */
-  readonly uptime?: readonly Period[] | undefined
   /** 0 if unknown. */
   readonly restoredWallMs: number
   /** The `restoredWallMs` of the marker in the backup, or 0 if it had none. */

@@ -5,7 +5,6 @@ import { FlagsError } from '../base/errors.ts'
 import type { Steps } from '../base/pauses/steps.ts'
 import { wallMsOf } from '../base/register.ts'
 import { isLogKey, isWebhookKey, parseRegisterKey, restoreMarkerKey } from '../base/register-keys.ts'
-import type { Period } from '../base/uptime.ts'
 import type { RegisterRecord } from '../crdt/register.ts'
 import type { ReplicaNotes } from '../replica/ports.ts'
 import { privateMode } from './data-directory.ts'
@@ -25,8 +24,6 @@ export interface BackupOrigin {
   /** Null for a backup from version 0.5.0. */
   readonly cluster: string | null
   readonly createdWallMs: number
-  /** When the cluster had been serving flags. A release's waiting time excludes the gaps. */
-  readonly uptime?: readonly Period[] | undefined
 }
 
 /** A backup file that has passed `verifyBackup`. */
@@ -134,9 +131,9 @@ function readOrigin(database: DatabaseSync, node: NodeRow): BackupOrigin & { rea
   if (!database.prepare("SELECT 1 FROM sqlite_schema WHERE name = 'origin'").get()) return unnamed
   const { json, checksum } = database.prepare('SELECT * FROM origin').get() ?? {}
   if (crc32(String(json)) !== checksum) throw new Error('its origin fails its checksum')
-  const { cluster, createdWallMs, uptime, nodeId, registers } = JSON.parse(String(json))
+  const { cluster, createdWallMs, nodeId, registers } = JSON.parse(String(json))
   // Version 0.5.0 keeps the table when it restores a file, and copies it into its own backups.
-  return nodeId === node.id ? { cluster, createdWallMs, uptime, registers } : unnamed
+  return nodeId === node.id ? { cluster, createdWallMs, registers } : unnamed
 }
 
 /** SQLite would take an empty file, or the database of another program, for a mesh without flags. */

@@ -26,6 +26,4 @@ export interface Loaded extends Recovered {
   readonly isLost: boolean
   /** True if the database was copied without `flags.db-wal`, which had the last changes. */
   readonly lacksLog: boolean
-  /** True if the last run shut down gracefully, so the time in `notes` is when it stopped. */
-  readonly wasClosed: boolean
 }

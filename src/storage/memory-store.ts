@@ -18,7 +18,6 @@ export class MemoryStore implements RegisterStore {
       rescue: null,
       isLost: false,
       lacksLog: false,
-      wasClosed: false,
     }
   }
 

@@ -48,7 +48,6 @@ export type Reply =
       readonly rescue: RescueReport | null
       readonly isLost: boolean
       readonly lacksLog: boolean
-      readonly wasClosed: boolean
       readonly fallbacks: RecordPage
     }
   | { readonly type: 'refused'; readonly reason: string }

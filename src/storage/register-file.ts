@@ -62,8 +62,6 @@ export class RegisterFile {
   readonly node: NodeRow
   /** True if the file was copied without its write-ahead log, which had the last changes. */
   readonly lacksLog: boolean
-  /** True if the last process closed the file, rather than crashing. */
-  readonly wasClosed: boolean
   readonly #wasInUse: boolean
   #isMarked = false
   readonly #path: string
@@ -88,7 +86,6 @@ export class RegisterFile {
       this.#prepareFile()
       this.#wasInUse = this.#database.prepare('PRAGMA application_id').get()?.application_id === inUse
       this.lacksLog = this.#wasInUse && !hasLog
-      this.wasClosed = !this.#wasInUse && !hasLog
       this.#fallbacks = new FallbackTable(this.#database)
       this.#nodeTable = new NodeTable(this.#database)
       if (this.#nodeTable.row === null) throw new CorruptFileError('the row of the node fails its checksum')

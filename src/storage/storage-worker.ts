@@ -83,8 +83,8 @@ export class StorageWorker {
   }
 
   #sendOpened({ id, notes, fallbacks }: NodeRow & Pick<FileContent, 'fallbacks'>, rescue: RescueReport | null): void {
-    const { isLost, lacksLog, wasClosed } = this.#home
-    const found = { nodeId: id, notes, rescue, isLost, lacksLog, wasClosed: wasClosed && !rescue }
+    const { isLost, lacksLog } = this.#home
+    const found = { nodeId: id, notes, rescue, isLost, lacksLog }
     this.#send({ type: 'opened', ...found, fallbacks: packRecords(fallbacks) })
   }
 

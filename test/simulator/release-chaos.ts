@@ -15,7 +15,6 @@ import { releasesFeature } from '../../src/features/releases/index.ts'
 import type { Usage } from '../../src/features/usage/model/usage.ts'
 import { compression } from '../../src/node/compression.ts'
 import type { NodeServices } from '../../src/node/feature.ts'
-import { createMemoryUptime } from '../support/in-memory/uptime.ts'
 import { changeBy, writeAs } from '../support/write-as.ts'
 import { AcknowledgedWrites } from './acknowledged-writes.ts'
 import { type FaultName, Faults } from './faults.ts'
@@ -189,7 +188,8 @@ export class Releases {
       // A replacement node has never heard of the nodes that it cannot reach.
       outOfReach: () => (this.#areReplacements ? 0 : this.#simulation.nodes.length - 1 - rules.peers().length),
       rules,
-      uptime: createMemoryUptime(),
+      isStarting: () => false,
+      peersMissNodes: async () => false,
     }
     const measured = experiments(services as unknown as NodeServices, {} as Usage)
     this.#features.set(node, { ...measured, ...releasesFeature(services as unknown as NodeServices, measured) })

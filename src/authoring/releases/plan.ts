@@ -20,7 +20,7 @@ function inferRelease({ guards: [guard] = [], weights, schedule = [] }: Rollout)
   return areGrowing(percentages) ? { variation, percentages, dates: schedule.map(({ at }) => at) } : undefined
 }
 
-export function listPercentages({ weights, schedule = [] }: Rollout, variation: string): readonly number[] {
+function listPercentages({ weights, schedule = [] }: Rollout, variation: string): readonly number[] {
   return [{ weights }, ...schedule].map((step) => percentageOf(step.weights, variation))
 }
 

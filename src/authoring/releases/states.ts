@@ -13,7 +13,7 @@ import { findRelease, isSameStep, listPlannedSteps, percentageOf, splitSchedule,
  * | any | `release`, `release --resume` | running | `planRelease` |
  * | running | a step is due, or `release --next` | running, finished | the schedule, or `nextStepPatch` |
  * | running | nobody is served the rollout, or its guard is blind | suspended | `suspend` |
- * | running | the whole cluster was down | suspended, then running | `holdForOutage`, `resumeAfterOutage` |
+ * | running | a backup is restored | suspended, then running | `suspendMissedRelease`, `resume` |
  * | any | the flag goes on, or a write brings the steps back | running | `resume` |
  * | running, suspended | a person, a guard or an alert fixes the percentage | paused | `pausePatch` |
  * | running, suspended | a guard, an alert or `off --hold` turns the flag off | stopped | `withoutPendingSteps` |
@@ -46,17 +46,6 @@ export function hasStepsLeft(rollout: Rollout, nowMs: number): boolean {
 
 export function isFinished({ weights }: Rollout, { variation, percentages }: Release): boolean {
   return percentageOf(weights, variation) >= Math.max(...percentages)
-}
-
-/** A quick restart that takes less than this share of a step is not worth a new version of the flag. */
-const ignoredShare = 0.1
-
-/** True if a release has to make up for a time in which the whole cluster was down. */
-export function isDelayedByOutage(rollout: Rollout, release: Release, downMs: number, upMs: number): boolean {
-  const [next] = splitSchedule(atTime(rollout, downMs), release).own
-  if (!next || downMs >= upMs || isSuspended(release, downMs)) return false
-  const { everyMs = Date.parse(next.at) - downMs } = release
-  return Date.parse(next.at) <= upMs || upMs - downMs >= ignoredShare * everyMs
 }
 
 /** Takes the release's steps after `offMs` out of the schedule, so that no client can run them. */

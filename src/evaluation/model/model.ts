@@ -197,7 +197,7 @@ export interface Release extends Partial<WaitingSteps> {
   readonly delayMs?: number
   /** When the flag goes or went off. Later steps stay out of the schedule until it is on again. */
   readonly suspendedAt?: string
-  /** True while it is suspended because the cluster was down, and not all nodes are back. */
+  /** Set by prereleases of 0.6.0, which suspended a release after an outage. Resuming clears it. */
   readonly afterOutage?: boolean
   /** Asks a write to return to the progress of this time. Set by `export --at`, and never stored. */
   readonly asOf?: string

@@ -7,36 +7,33 @@ import { yieldEvery } from '../../base/pauses/yield-every.ts'
 import { banditActor, guardActor, releaseActor } from '../../catalog/audit-log/log-entry.ts'
 import { unrestricted } from '../../catalog/audit-log/permissions.ts'
 import type { Catalog } from '../../catalog/ports.ts'
-import { recoverPlan } from '../../catalog/writes/releases/recover-plan.ts'
 import { killSwitchIntent } from '../../catalog/writes/stops/intent.ts'
 import type { WriteKind } from '../../catalog/writes/write-kinds.ts'
 import type { WriteRequest } from '../../catalog/writes/write-options.ts'
 import type { WriteSlot } from '../../catalog/writes/write-slot.ts'
 import { rolloutIn } from '../../evaluation/model/served.ts'
 import { sameJson } from '../../evaluation/model/values/same-json.ts'
-import type { ClusterUptime } from '../../node/feature.ts'
 import type { Collection } from '../../replica/ports.ts'
 import type { Compared } from '../experiments/model/comparisons-in-force.ts'
 import type { KeptOutcomes } from '../experiments/outcomes.ts'
 import { BanditUpdater } from './model/bandit-updater.ts'
-import type { ReleaseSource } from './model/clock-releases.ts'
 import { findClockChanges } from './model/find-clock-changes.ts'
 import { GuardChecker } from './model/guard-checker.ts'
 import type { FlagChange } from './model/guard-stop.ts'
 import { RateHistory } from './model/rate-history.ts'
 import type { WaitingReleases } from './model/waiting-releases.ts'
-import { ReleaseRepair } from './release-repair.ts'
 
 const checkEveryMs = 3_000
 /** Errors of a change to a flag that was changed or deleted meanwhile. */
 const outdatedCodes: readonly ErrorCode[] = ['VERSION_MISMATCH', 'FLAG_NOT_FOUND']
 
 export interface AutomationDeps {
-  readonly catalog: Pick<Catalog, 'flags' | 'log' | 'ruleset' | 'write'>
+  readonly catalog: Pick<Catalog, 'flags' | 'ruleset' | 'write'>
   readonly outcomes: KeptOutcomes
   readonly releases: WaitingReleases
   readonly refreshServices: (nowMs: number) => Promise<void>
-  readonly uptime: ClusterUptime
+  readonly isStarting: () => boolean
+  readonly peersMissNodes: () => Promise<boolean>
   readonly nodeName: string
   /** The position of this node among the live nodes. */
   readonly rank: () => number
@@ -54,11 +51,8 @@ export function automateRollouts(deps: AutomationDeps) {
   const bandits = new BanditUpdater(outcomes.tracker, deps.catalog.ruleset)
   const rates = new RateHistory(outcomes.tracker)
   const stopped = new AbortController()
-  const writeClock = (change: FlagChange) => writeChange(change, releaseActor, 'automation', deps)
-  const { ruleset, log } = deps.catalog
-  const source: ReleaseSource = { ruleset, recoverPlan: (flag, environment) => recoverPlan(log, flag, environment) }
-  const repair = new ReleaseRepair({ ...deps, source, write: writeClock })
-  deps.uptime.addRepair(repair)
+  /** False while a node that has started without its peers may lack steps that they took. */
+  let hasCaughtUp = false
 
   async function checkRollouts(): Promise<void> {
     const { guarded, bandits: moved, waiting, ids } = outcomes.inForce()
@@ -79,14 +73,18 @@ export function automateRollouts(deps: AutomationDeps) {
     await Promise.all(stops)
     await deps.refreshServices(now().wallMs)
     void takeSteps(releases.judge(now().wallMs, rank()))
-    // Until the repair at startup has run, a release may appear to be further along than it is.
-    if (!deps.uptime.known.isServing) return
-    repair.check()
-    for (const change of findClockChanges(source, releases.list(now().wallMs), now().wallMs)) void writeClock(change)
+    if (!deps.isStarting()) updateClocks(now().wallMs)
+  }
+
+  function updateClocks(nowMs: number): void {
+    const { catalog, rules, outOfReach } = deps
+    hasCaughtUp ||= outOfReach() === 0 || rules.peers().some(({ root }) => root === rules.root())
+    for (const change of findClockChanges(catalog.ruleset, releases.list(nowMs), nowMs, hasCaughtUp))
+      void writeChange(change, releaseActor, 'automation', deps)
   }
 
   async function takeSteps(steps: readonly FlagChange[]): Promise<void> {
-    if (steps.length === 0 || !(await repair.hasAllNodes())) return
+    if (steps.length === 0 || (await deps.peersMissNodes())) return
     for (const step of steps) void writeChange(step, releaseActor, 'step', deps)
   }
 

@@ -38,10 +38,6 @@ export interface StartupDeps {
   readonly isEmpty: () => boolean
   /** Resolves when the node evaluates with everything that it has received. Returns undefined if it already does. */
   readonly activation: () => Promise<void> | undefined
-  /** The last step before the node serves. Returns undefined if there is nothing to do. */
-  readonly repair?: () => Promise<unknown> | undefined
-  /** True while the node repeats that step, after its process was suspended. */
-  readonly isRepairing?: () => boolean
   /** The progress of the first synchronization, or null if none is running. */
   readonly joining: () => Progress | null
   /** The URL at which peers must reach this node. */
@@ -86,7 +82,6 @@ export class Startup {
   }
 
   isStarting(): boolean {
-    if (this.#deps.isRepairing?.()) return true
     return this.#isJoiningLateSeed() || !this.#ready || this.#lacksFlags() || this.#firstActivation !== undefined
   }
 
@@ -137,7 +132,7 @@ export class Startup {
     if (event.type === 'changed' && this.#deps.knowsNothing && !this.#hasChanged) {
       this.#hasChanged = true
       if (!event.local)
-        this.#firstActivation = this.#prepare()?.then(() => {
+        this.#firstActivation = this.#deps.activation()?.then(() => {
           this.#firstActivation = undefined
         })
     }
@@ -214,15 +209,9 @@ export class Startup {
   #becomeWhenActive(): void {
     if (this.#ready || this.#isActivating) return
     this.#isActivating = true
-    const preparing = this.#prepare()
+    const preparing = this.#deps.activation()
     if (preparing) void preparing.then(() => this.#become())
     else this.#become()
-  }
-
-  /** Returns undefined if the node can serve its data right away. */
-  #prepare(): Promise<unknown> | undefined {
-    const { activation, repair } = this.#deps
-    return activation()?.then(() => repair?.()) ?? repair?.()
   }
 
   #become(): void {

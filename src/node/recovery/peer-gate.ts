@@ -13,7 +13,6 @@ export interface PeerGateDeps {
 
 interface Waiting {
   readonly gone: AbortController
-  readonly essentials: (() => void)[]
   readonly messages: (() => void)[]
 }
 
@@ -41,24 +40,21 @@ export class PeerGate {
     }
   }
 
-  /** `isEssential` exempts a message from being displaced by later ones. */
-  onMessage(from: Address, deliver: () => void, isEssential?: () => boolean): void {
-    const waiting = this.#waiting.get(from)
-    const held =
-      waiting && waiting.essentials.length < heldMessagesMax && isEssential?.() ? waiting.essentials : waiting?.messages
+  onMessage(from: Address, deliver: () => void): void {
+    const held = this.#waiting.get(from)?.messages
     if (held && held.push(deliver) > heldMessagesMax) held.shift()
     if (!held && (this.#admitted.has(from) || !this.#deps.mustCheck())) deliver()
   }
 
   async #checkAndAdmit(event: MemberEvent): Promise<void> {
-    const waiting: Waiting = { gone: new AbortController(), essentials: [], messages: [] }
-    const { gone, essentials, messages } = waiting
+    const waiting: Waiting = { gone: new AbortController(), messages: [] }
+    const { gone, messages } = waiting
     this.#waiting.set(event.address, waiting)
     await this.#deps.check(event.address, gone.signal)
     if (gone.signal.aborted) return
     this.#waiting.delete(event.address)
     this.#admit(event)
-    for (const deliver of [...essentials, ...messages]) deliver()
+    for (const deliver of messages) deliver()
   }
 
   #admit(event: MemberEvent): void {

@@ -83,7 +83,6 @@ export class Restorer {
     const marker = encodeRestoreMarker(backup.id, {
       // A time in the future would silence the webhooks until then.
       backupWallMs: Math.min(backup.createdWallMs, restoredWallMs),
-      uptime: backup.uptime?.filter(([, untilMs]) => untilMs <= restoredWallMs),
       restoredWallMs,
       previousWallMs: backup.lastRestoreWallMs,
       isClone: options.isClone,

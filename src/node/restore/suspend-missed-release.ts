@@ -1,12 +1,13 @@
 import { rolloutOf } from '../../authoring/edits/keep-hashes.ts'
-import { matchReleaseCommand } from '../../authoring/releases/match-release-command.ts'
-import { findRelease } from '../../authoring/releases/plan.ts'
-import { atTime, isDelayedByOutage, suspend } from '../../authoring/releases/states.ts'
-import { wallMsOf } from '../../base/register.ts'
+import { findRelease, splitSchedule } from '../../authoring/releases/plan.ts'
+import { atTime, isSuspended, suspend } from '../../authoring/releases/states.ts'
 import type { RegisterRecord } from '../../crdt/register.ts'
 import { makeStamp, stampAfter } from '../../crdt/stamp.ts'
-import type { Targeting } from '../../evaluation/model/model.ts'
+import type { Release, Rollout, Targeting } from '../../evaluation/model/model.ts'
 import { openEnvelope, packData, unpackData } from '../../evaluation/ruleset/envelope.ts'
+
+/** A backup that is younger than this share of a step is not worth a new version of the flag. */
+const ignoredShare = 0.1
 
 /**
  * Returns a replacement for a record whose release would count the time since the backup as served. The release
@@ -22,10 +23,8 @@ export function suspendMissedRelease(
   if (typeof envelope !== 'object') return undefined
   const targeting = unpackData(envelope) as Targeting | undefined
   const rollout = rolloutOf(targeting?.fallthrough)
-  // A single step may just as well come from `rollout --at +1h`.
-  const hasSeveralSteps = rollout?.schedule && rollout.schedule.length > 1
-  const release = findRelease(rollout) ?? (hasSeveralSteps ? matchReleaseCommand(rollout, wallMsOf(stamp)) : undefined)
-  if (!rollout || !release?.dates || !isDelayedByOutage(rollout, release, backupMs, nowMs)) return undefined
+  const release = findRelease(rollout)
+  if (!rollout || !release?.dates || !hasMissedTime(rollout, release, backupMs, nowMs)) return undefined
   const suspended = suspend(rollout, release, backupMs)
 
   const { schema, birth, ended, written = stamp, follows = written, ...others } = envelope
@@ -33,4 +32,11 @@ export function suspendMissedRelease(
   const json = JSON.stringify({ schema, birth: birth || stamp, ended, follows, ...others, ...data })
   const writer = makeStamp(Math.floor(backupMs), 0, '')
   return { key, stamp: stampAfter(stamp, writer), seen: stamp, value: new TextEncoder().encode(json) }
+}
+
+function hasMissedTime(rollout: Rollout, release: Release, backupMs: number, nowMs: number): boolean {
+  const [next] = splitSchedule(atTime(rollout, backupMs), release).own
+  if (!next || backupMs >= nowMs || isSuspended(release, backupMs)) return false
+  const { everyMs = Date.parse(next.at) - backupMs } = release
+  return Date.parse(next.at) <= nowMs || nowMs - backupMs >= ignoredShare * everyMs
 }

@@ -13,7 +13,7 @@ const timeoutMs = 1_000
 /** Pending requests for announced records. Anti-entropy delivers further ones. */
 const pendingMax = 1_024
 /** Maximum keys and bytes per response. Anti-entropy delivers the rest. */
-export const keysServedMax = 256
+const keysServedMax = 256
 const bytesServedMax = 16 * frameBytesWanted
 
 interface Pull {

@@ -3,7 +3,6 @@ import { type ErrorCode, FlagsError } from '../../../src/base/errors.ts'
 import type { CatalogCore } from '../../../src/catalog/catalog.ts'
 import { type AutomationDeps, automateRollouts } from '../../../src/features/releases/automation.ts'
 import { createMemoryCatalog } from '../../support/in-memory/catalog.ts'
-import { createMemoryUptime } from '../../support/in-memory/uptime.ts'
 import { writeAs } from '../../support/write-as.ts'
 
 /** Starts guards, of which one has found that a flag must be turned off. */
@@ -13,7 +12,8 @@ function startFired(catalog: Pick<CatalogCore, 'flags'>, flag: object) {
   const fired = { ...report, evidence: 100, needed: 20, fires: true, ...{ ['then' as string]: 'off' } }
   const logger = { warn: vi.fn(), info: vi.fn(), error: vi.fn() }
   const guards = automateRollouts({
-    uptime: createMemoryUptime(),
+    isStarting: () => false,
+    peersMissNodes: async () => false,
     catalog,
     outcomes: {
       tracker: { guards: () => [fired], guardSample: () => undefined },

@@ -258,11 +258,12 @@ test.each(['', ' --min-users 1'])(
 
 test('a step waits for an unreachable member that only a peer knows', heavy, async () => {
   const { run, visit, after, catalog } = await company()
-  const peersMissNodes = vi.spyOn(releasesOf(catalog).uptime, 'askRepairs').mockResolvedValue([false, true])
+  const { mesh } = releasesOf(catalog)
+  mesh.peersMissNodes = true
   await run(`${release} --min-users 1`)
   await visit(1)
   expect(await after(30)).toBe('On for 25%')
-  peersMissNodes.mockResolvedValue([false, false])
+  mesh.peersMissNodes = false
   expect(await after(0)).toBe('On for 50%')
 })
 
@@ -445,26 +446,38 @@ test.each(['{"all":[]}', '{"attribute":"targetingKey","op":"exists"}'])(
   },
 )
 
-test.each([[[50]], [[50, 100]]])('an unguarded 0.5.0 release to %j stands still while off', heavy, async (steps) => {
-  const { run, get, post, after } = await company()
+test('an unguarded schedule without a plan keeps its dates while the flag is off', heavy, async () => {
+  const { run, after } = await company()
   const weights = (on: number) => [
     { variation: 'on', weight: on * 100 },
     { variation: 'off', weight: 10_000 - on * 100 },
   ]
-  const schedule = steps.map((on, index) => ({
+  const schedule = [50, 100].map((on, index) => ({
     at: new Date(Math.ceil(Date.now() / 1_000) * 1_000 + (index + 1) * 600_000).toISOString(),
     weights: weights(on),
   }))
   await run(
     `set pay enabled=true fallthrough=${JSON.stringify({ rollout: { weights: weights(25), schedule } })} -e production`,
   )
-  const file = await get('/export')
   await run('off pay -e production')
-  await after(600)
+  await after(15)
   await run('on pay -e production')
-  expect(await after(5)).toBe('On for 25%')
-  await post('/import', file)
-  expect([await after(4), await after(2)]).toEqual(['On for 25%', 'On for 50%'])
+  expect(await after(0)).toBe('On for 50%')
+})
+
+test('a node that has started without its peers suspends a release, but does not resume it', heavy, async () => {
+  const { run, after, catalog } = await company()
+  const { mesh } = releasesOf(catalog)
+  mesh.deadNodes = 2
+  const prerequisite = 'set pay prerequisites=[{"flag":"base","variation":"on"}] -e production'
+  for (const line of ['create base', 'on base -e production', prerequisite, release, 'off base -e production'])
+    expect(await run(line)).toMatchObject({ code: 0 })
+  await after(0)
+  await run('on base -e production')
+  for (const minutes of [0, 600]) expect(await after(minutes)).toContain('25%')
+  mesh.deadNodes = 0
+  await after(0)
+  expect(await after(11)).toContain('50%')
 })
 
 test('errors in a service that does not use the flag hold no clock-driven step', heavy, async () => {

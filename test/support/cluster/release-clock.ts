@@ -1,9 +1,8 @@
-import { cpSync } from 'node:fs'
 import { percentageOf } from '../../../src/authoring/releases/plan.ts'
 import type { Rollout } from '../../../src/evaluation/model/model.ts'
 import { weightsOf } from '../../../src/evaluation/model/served.ts'
-import { ask } from './api.ts'
-import { makeDirectory, type NodeProcess } from './node-process.ts'
+import { ask, meshOf } from './api.ts'
+import { makeDirectory, type NodeProcess, startNode } from './node-process.ts'
 
 export const hourMs = 3_600_000
 
@@ -31,8 +30,11 @@ export async function releaseIn(node: NodeProcess, ms: number, key = 'f') {
   await ask(node, 'POST', '/flags', { key, enabled: true, fallthrough })
 }
 
-export function copyDirectory(original: string): string {
-  const copy = makeDirectory()
-  cpSync(original, copy, { recursive: true })
-  return copy
+/** Returns a function that starts the same node again, with its clock some hours ahead. */
+export function createMachine(cluster: string) {
+  const dataDir = makeDirectory()
+  return async (hours: number, { seed, ...options }: { seed?: NodeProcess; program?: string } = {}) => {
+    const seeds = seed ? ['--seeds', (await meshOf(seed)).members[0]?.address ?? ''] : []
+    return startNode({ ...options, dataDir, cluster, env: shiftClock(hours), args: ['--multicast', 'off', ...seeds] })
+  }
 }

@@ -9,12 +9,11 @@ import type { HttpSettings } from '../../../src/http/transport/limits.ts'
 import type { Feature, NodeServices } from '../../../src/node/feature.ts'
 import { rememberApprovals } from '../../features/approvals/approvals-of.ts'
 import { memoryWebhooks } from '../../features/webhooks/memory-webhooks.ts'
-import { createMemoryUptime } from './uptime.ts'
 import { createMemoryUsage } from './usage.ts'
 
 const defaults = readConfig([], {})
 
-type TestReleases = Releases & Pick<NodeServices, 'uptime'>
+type TestReleases = Releases & { readonly mesh: { deadNodes: number; peersMissNodes: boolean } }
 
 const releases = new WeakMap<object, TestReleases>()
 
@@ -28,7 +27,7 @@ export function createMemoryFeatures(
   { usage = createMemoryUsage(), logger = pino({ level: 'silent' }), keyUses = new KeyUses('0000000000000001') } = {},
 ) {
   const { evaluations, counters } = usage
-  const uptime = createMemoryUptime()
+  const mesh = { deadNodes: 0, peersMissNodes: false }
   const all = createFeatures({
     catalog,
     config: { ...defaults, ...settings } as NodeServices['config'],
@@ -44,13 +43,14 @@ export function createMemoryFeatures(
       listen: () => undefined,
     },
     keyUses,
-    uptime,
+    isStarting: () => false,
+    peersMissNodes: async () => mesh.peersMissNodes,
     rank: () => 0,
-    outOfReach: () => 0,
+    outOfReach: () => mesh.deadNodes,
     rules: { get: () => undefined, peers: () => [], root: catalog.root },
     onEvent: () => undefined,
   })
-  releases.set(catalog, { ...all.releases, uptime })
+  releases.set(catalog, { ...all.releases, mesh })
   rememberApprovals(catalog, { ...all.signIn, ...all.approvals })
   // Tests create webhooks with any URL, so these must send nothing.
   all.webhooks.stop?.()

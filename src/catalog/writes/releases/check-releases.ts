@@ -19,7 +19,6 @@ import { isInitialized } from '../declared-environments.ts'
 import type { Finding, PendingWrite } from '../pending-write.ts'
 import { findIntent } from '../stops/intent.ts'
 import { findServedUntil } from './find-served-until.ts'
-import { recoverPlan } from './recover-plan.ts'
 
 /** Lets a release's clock run only while the release is being served, and keeps its plan when its steps end. */
 export function* checkReleases(write: PendingWrite): Iterable<Finding | undefined> {
@@ -110,28 +109,25 @@ function setClock(
   const { nowMs } = write
   const requested = rolloutIn(after, environment)
   if (!requested) return undefined
-  const unchanged = withoutAsOf(requested)
-  const rollout = recoverPlan(write.log, after, environment) ?? unchanged
+  const rollout = withoutAsOf(requested)
   const release = findRelease(rollout)
   if (!release?.dates) return rollout
   const [former, settings] = [before && settingsIn(before, environment), settingsIn(after, environment)]
   // Only the node's automation knows whether a guard is blind.
   const isHeld = write.options.kind === 'automation' && isSuspended(release, nowMs)
-  // The steps keep their times until the nodes agree on when the outage began.
-  if (isHeld && release.afterOutage) return unchanged
   const isOn = isOnAt(settings, nowMs) && !isHeld && !findBlocker(after, environment, nowMs, write.stored.flag)
   if (!isOn && !(former && isOnAt(former, nowMs)) && !canBeOn(settings)) {
     const isIndependent = isInitialized(write.environments) || settings.targeting.fallthrough !== after.fallthrough
-    return isIndependent ? unchanged : undefined
+    return isIndependent ? rollout : undefined
   }
   const asOf = requested.release?.asOf
   const pickClock = (own: EffectiveSettings) => [own.enabled, own.switchSchedule, own.targeting.fallthrough]
-  if (former && sameJson(pickClock(former), pickClock(settings))) return unchanged
+  if (former && sameJson(pickClock(former), pickClock(settings))) return rollout
 
   const servedUntilMs = asOf ? Date.parse(asOf) : findServedUntil(write, before, after, environment, rollout)
   const running = resume(rollout, release, servedUntilMs, nowMs)
   const nextOff = settings.switchSchedule.find(({ at, enabled }) => !enabled && Date.parse(at) > nowMs)
-  if (isOn && !nextOff) return running === rollout ? unchanged : running
+  if (isOn && !nextOff) return running
   // A handwritten schedule can be meant to begin when the flag goes on.
   if (!isOn && !rollout.release && !(former && isOnAt(former, nowMs))) return running
   const suspended = suspend(running, running.release ?? release, isOn && nextOff ? Date.parse(nextOff.at) : nowMs)

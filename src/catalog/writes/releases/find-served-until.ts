@@ -9,7 +9,7 @@ import type { PendingWrite } from '../pending-write.ts'
 import { findIntent } from '../stops/intent.ts'
 
 /** Beyond this many changes of a flag, a release that comes back starts over at the weights that it was stored with. */
-export const searchedEntriesMax = 100
+const searchedEntriesMax = 100
 
 /** Returns until when users were served the clock-driven release that `after` has in an environment. */
 export function findServedUntil(

@@ -106,8 +106,6 @@ function nextText(flag: Flag, { environment, next, stop, waiting }: ListedRollou
   if (stop) return 'stopped'
   if (next && waiting) return `${describeShares(flag, next.weights)} ${waitingText(waiting, clusterNow(), utcTime)}`
   const state = releaseState(flag, environment, clusterNow())
-  if (rolloutIn(flag, environment)?.release?.afterOutage)
-    return 'on hold until all nodes are back (see members and forget)'
   if (state === 'suspended') return 'on hold until the rollout is served again'
   return describeNextStep(flag, environment, clusterNow(), utcTime) ?? (state === 'paused' ? 'none (paused)' : 'none')
 }

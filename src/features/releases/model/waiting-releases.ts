@@ -5,7 +5,6 @@ import { findRelease, splitSchedule } from '../../../authoring/releases/plan.ts'
 import { atTime } from '../../../authoring/releases/states.ts'
 import { wallMsOf } from '../../../base/register.ts'
 import { staggerMs } from '../../../base/stagger-ms.ts'
-import type { Uptime } from '../../../base/uptime.ts'
 import {
   defaultEnvironment,
   listFlagEnvironments,
@@ -51,7 +50,6 @@ export interface WaitingReleasesDeps {
   /** Returns the API keys that evaluate a guarded flag, by the ID of its comparison, as far as they are known. */
   readonly listServices?: (id: string) => readonly string[] | undefined
   readonly ruleset: Pick<Ruleset, 'flag' | 'lastWrites' | 'stops'>
-  readonly uptime?: { readonly known: Pick<Uptime, 'downtimeSince'> }
   readonly inForce: () => Pick<InForce, 'waiting' | 'guarded'>
   /** The number of dead nodes. Their guards and their users can have stopped the release. */
   readonly outOfReach: () => number
@@ -139,8 +137,7 @@ export class WaitingReleases {
       ...(isHeld ? ['its kill switch to be released'] : []),
       ...this.meshObstacles(),
     ])
-    const sinceMs = Math.max(startMs, ...switchedMs)
-    const dueMs = sinceMs + everyMs + (this.#deps.uptime?.known.downtimeSince(sinceMs, nowMs) ?? 0)
+    const dueMs = Math.max(startMs, ...switchedMs) + everyMs
     return { id, flag, environment: owner, dueMs, users, lacks: [...lacks] }
   }
 

@@ -10,7 +10,6 @@ import { keyOf } from '../../../../src/features/experiments/model/subject-hash.t
 import { type AutomationDeps, automateRollouts } from '../../../../src/features/releases/automation.ts'
 import { BanditUpdater } from '../../../../src/features/releases/model/bandit-updater.ts'
 import { createTestbed } from '../../../http/testbed.ts'
-import { createMemoryUptime } from '../../../support/in-memory/uptime.ts'
 import { meshOf, sha256, startMs } from '../../../support/outcome-mesh.ts'
 
 const weights = [
@@ -119,7 +118,8 @@ test('the bandits of two environments both learn, even after an unrelated change
   ])
   const inForce = () => new ComparisonsInForce(catalog.ruleset, sha256).at('root', Date.now())
   await automateRollouts({
-    uptime: createMemoryUptime(),
+    isStarting: () => false,
+    peersMissNodes: async () => false,
     catalog,
     outcomes: { tracker: { bandit: () => arms }, publish() {}, inForce },
     releases: { judge: () => [], list: () => [] },
