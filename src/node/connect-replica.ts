@@ -25,7 +25,7 @@ export async function connectReplica(url: string, deps: ConnectDeps): Promise<()
     onMember: (event) => replica.onMember(now(), event),
   })
   mesh.questions.answerer = async (question) =>
-    recovery.answer(question) ??
+    recovery.answer(question, () => gate.recheck()) ??
     answerMissingNodes(question, mesh.membership) ??
     deps.catalog.reservations.answer(question) ??
     answerRestoreQuestion(question, deps) ??

@@ -22,6 +22,11 @@ export function encodeRestoreMarker(backupId: string, marker: RestoreMarker): Re
   return { key: restoreMarkerKey, stamp: makeStamp(marker.restoredWallMs, 0, backupId), seen: noStamp, value }
 }
 
+/** Returns 0 if the data has never been restored. */
+export function readRestoreTime(rules: Pick<Collection, 'get'>): number {
+  return readRestoreMarker(rules)?.restoredWallMs ?? 0
+}
+
 export function readRestoreMarker(rules: Pick<Collection, 'get'>): RestoreMarker | undefined {
   const { stamp = '', value } = rules.get(restoreMarkerKey) ?? {}
   if (!value) return undefined

@@ -137,7 +137,7 @@ test('--restore stays out of a cluster that once recovered from the same file', 
   )
 })
 
-test.each(['kept running', 'has restarted', 'has crashed', 'was replaced'])(
+test.each(['has crashed', 'was replaced'])(
   'a drill stays apart from a production node that %s, until --rejoin',
   async (history) => {
     const { cluster, original, file, ...stored } = await backUp(2)
@@ -149,8 +149,8 @@ test.each(['kept running', 'has restarted', 'has crashed', 'was replaced'])(
     let production = history === 'was replaced' ? await start(cluster, await seedOf(original)) : original
     // A crashed node counts as serving until its last write.
     await ask(original, 'PATCH', '/flags/f1', { description: 'written after the restore' })
-    if (history !== 'kept running') await original.end(history === 'has crashed' ? 'SIGKILL' : 'SIGTERM')
-    if (history.startsWith('has')) production = await start(cluster, [], stored.dataDir)
+    await original.end(history === 'has crashed' ? 'SIGKILL' : 'SIGTERM')
+    if (history === 'has crashed') production = await start(cluster, [], stored.dataDir)
     const seed = await seedOf(production)
 
     const drill = await start(cluster, seed, dataDir)
@@ -164,6 +164,41 @@ test.each(['kept running', 'has restarted', 'has crashed', 'was replaced'])(
     expect(await flagKeysOf(production)).toEqual(new Set(['f1', 'later']))
   },
 )
+
+test('after a failover, an old node leaves the load balancer, and empty nodes join the restored side', async () => {
+  let backend: NodeProcess | undefined
+  const balancer = createServer(({ url, headers }, response) => {
+    if (!backend) return void response.writeHead(502).end()
+    request(`${backend.url}${url}`, { headers }, (answer) =>
+      answer.pipe(response.writeHead(answer.statusCode ?? 502, answer.headers)),
+    )
+      .on('error', () => response.destroy())
+      .end()
+  }).listen(0, '127.0.0.1')
+  onTestFinished(() => void balancer.close())
+  await once(balancer, 'listening')
+  const balanced = ['--balancer-url', `http://127.0.0.1:${(balancer.address() as AddressInfo).port}`]
+  const [cluster, dataDir, file] = [uniqueCluster(), makeDirectory(), join(makeDirectory(), 'flags.backup')]
+  const old = await start(cluster, balanced)
+  await ask(old, 'POST', '/flags', { key: 'saved' })
+  await run(old, 'backup', file)
+  await ask(old, 'POST', '/flags', { key: 'lost' })
+  await (await start(cluster, ['--restore', file], dataDir)).end('SIGTERM')
+  const restored = await start(cluster, [...balanced, ...(await seedOf(old))], dataDir)
+  expect(await ask(old, 'GET', '/health/ready')).toMatchObject({ status: 200 })
+
+  backend = restored
+  await expect.poll(() => ask(old, 'GET', '/health/ready')).toMatchObject({ status: 503 })
+  const added = await start(cluster, [...balanced, ...(await seedOf(old))])
+  await ask(added, 'POST', '/flags', { key: 'later' })
+  for (const node of [restored, added]) expect(await flagKeysOf(node)).toEqual(new Set(['saved', 'later']))
+  expect(await flagKeysOf(old)).toEqual(new Set(['saved', 'lost']))
+
+  await old.end('SIGKILL')
+  const emptied = await start(cluster, [...balanced, ...(await seedOf(restored))])
+  expect(await flagKeysOf(emptied)).toEqual(new Set(['saved', 'later']))
+  await expect.poll(async () => JSON.stringify(await meshOf(restored))).not.toContain('original cluster')
+})
 
 test('a survivor whose peer is lost brings its changes, and serves', async () => {
   const { cluster, original, file } = await backUp(2)

@@ -46,25 +46,34 @@ export function answerPeer(
   if (typeof peer !== 'string') return {}
   const [asker = ''] = peer.split(' ')
   if (peer !== describePeer({ id: asker, identity })) return { [groupHeader]: '0' }
-  const { id, dataRank, severity, groupSize, highestId, liveIds } = standing()
+  const { id, dataRank, severity, groupSize, highestId, restoredWallMs, liveIds } = standing()
   const servesWithout = asker !== id && !liveIds.includes(asker) && dataRank !== dataRanks.empty
+  const hostHash = murmur32(headers.host ?? '')
   return {
     [groupHeader]: String(servesWithout ? groupSize : 0),
-    [standingHeader]: [id, dataRank, severity, groupSize, highestId, murmur32(headers.host ?? '')].join(' '),
+    [standingHeader]: [id, dataRank, severity, groupSize, highestId, hostHash, restoredWallMs].join(' '),
   }
 }
 
 function parseClaim(headers: IncomingHttpHeaders, host: string): Claim | undefined {
   const group = headers[groupHeader]
   if (group === undefined) return undefined
-  const [id = '', dataRank = dataRanks.established, severity = 0, groupSize = group, highestId = '', hostHash] =
-    headers[standingHeader]?.toString().split(' ') ?? []
+  const [
+    id = '',
+    dataRank = dataRanks.established,
+    severity = 0,
+    groupSize = group,
+    highestId = '',
+    hostHash,
+    restored,
+  ] = headers[standingHeader]?.toString().split(' ') ?? []
   return {
     id,
     dataRank: Number(dataRank),
     severity: Number(severity),
     groupSize: Number(groupSize),
     highestId,
+    restoredWallMs: restored === undefined ? undefined : Number(restored),
     hasLostAsker: Number(group) > 0,
     isHostRewritten: hostHash !== String(murmur32(host)),
   }

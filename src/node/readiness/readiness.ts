@@ -5,6 +5,7 @@ import { RunningClock } from '../../base/running-clock.ts'
 import { countUnreachable, liveNodes } from '../../http/other-nodes.ts'
 import type { NodeView } from '../../http/ports.ts'
 import type { Collection, ReplicaEvent } from '../../replica/ports.ts'
+import { readRestoreTime } from '../../replica/restore-marker.ts'
 import { DiskWatch } from './disk-watch.ts'
 import { type Claim, dataRanks, type Fault, faults, findReasonToYield, type OwnStanding } from './standing.ts'
 import type { Startup } from './startup.ts'
@@ -14,6 +15,8 @@ export const readinessTickMs = 500
 /** Probes per tick. Any of them can land on this node itself, so more have to fail before it resumes serving. */
 const requestsWhileServing = 2
 const requestsWhileYielding = 10
+/** A healthy node probes this often, because the load balancer may be its only link to a restored cluster. */
+const healthyProbeMs = 10_000
 /** Time between failing the health check and refusing requests, so that a balancer with checks never sees a refusal. */
 const noticeMs = 1_500
 /** A reconnected node resumes serving after this long, even if it could not sync. */
@@ -24,7 +27,7 @@ const brokenLinkMs = 1.5 * peerWaitMs
 export interface ReadinessDeps {
   readonly startup: Pick<Startup, 'awaitsFirstWrite' | 'isStarting' | 'isUnconfirmed' | 'reason'>
   readonly node: () => Pick<NodeView, 'address' | 'id' | 'lacksSeeds' | 'members' | 'storageFailure'>
-  readonly rules: Pick<Collection, 'fault' | 'peers' | 'root' | 'silentPeers' | 'size'>
+  readonly rules: Pick<Collection, 'fault' | 'get' | 'peers' | 'root' | 'silentPeers' | 'size'>
   /** Undefined without a balancer URL. The node then never yields. */
   readonly askBalancer: (() => Promise<Claim | undefined>) | undefined
   readonly isActivating: () => boolean
@@ -48,6 +51,7 @@ export class Readiness {
   #cutOffMs = Number.NEGATIVE_INFINITY
   /** The last time at which a peer's changes reached no other node. */
   #incompleteMs = Number.NEGATIVE_INFINITY
+  #probedMs = Number.NEGATIVE_INFINITY
   #hasSynced = false
   #lacksWrites = false
   #isHostRewritten = false
@@ -94,6 +98,10 @@ export class Readiness {
     return this.#yielding?.fault === 'cutOff'
   }
 
+  isSuperseded(): boolean {
+    return this.#yielding?.fault === 'superseded'
+  }
+
   isStale(): boolean {
     return this.#lacksWrites || (this.#yielding !== undefined && faults[this.#yielding.fault].isStale)
   }
@@ -121,6 +129,7 @@ export class Readiness {
       severity: Math.max(fault ? faults[fault].severity : 0, leastSeverity),
       groupSize,
       highestId: liveIds.reduce((highest, id) => (id > highest ? id : highest), node.id),
+      restoredWallMs: readRestoreTime(this.#deps.rules),
       fault,
       liveIds,
       isMinority: countUnreachable(node) + silent >= groupSize || node.lacksSeeds(),
@@ -157,7 +166,7 @@ export class Readiness {
   /** A starting node yields until it reaches its seeds. If it starts among its peers, it has their flags. */
   onStarted(): void {
     const { isMinority, dataRank } = this.standing()
-    if (isMinority || dataRank < dataRanks.established) return
+    if (isMinority || dataRank < dataRanks.established || this.isSuperseded()) return
     this.#cutOffMs = Number.NEGATIVE_INFINITY
     this.#setYielding(undefined)
   }
@@ -168,18 +177,28 @@ export class Readiness {
   }
 
   async #findBetterNode(askBalancer: () => Promise<Claim | undefined>, length: number): Promise<Fault | undefined> {
-    const { fault, isMinority, dataRank } = this.standing()
-    if (!fault && !isMinority && dataRank === dataRanks.established) return undefined
+    if (!this.#mustProbe()) return undefined
+    this.#probedMs = this.#clock.nowMs
     const claims = await Promise.all(Array.from({ length }, askBalancer))
     // This node may have recovered in the meantime, and another may already be relying on it.
     const own = this.standing()
-    for (const claim of claims) {
+    // A later restore comes first, so that an old node's answer cannot hide it.
+    for (const claim of claims.sort((a, b) => (b?.restoredWallMs ?? 0) - (a?.restoredWallMs ?? 0))) {
       const reason = claim && findReasonToYield(own, claim)
       if (!claim || !reason) continue
       this.#isHostRewritten = claim.isHostRewritten
       return reason
     }
     return undefined
+  }
+
+  #mustProbe(): boolean {
+    const { fault, isMinority, dataRank } = this.standing()
+    if (fault || isMinority || dataRank < dataRanks.established || this.isSuperseded()) return true
+    // A restored node never tells its root to a peer that it refuses.
+    return (
+      this.#deps.rules.peers().some(({ root }) => root === '') || this.#clock.since(this.#probedMs) >= healthyProbeMs
+    )
   }
 
   /** Returns the most severe one. */

@@ -2,6 +2,7 @@ import type { ReplicationFault } from '../../replica/ports.ts'
 
 export type Fault =
   | ReplicationFault
+  | 'superseded'
   | 'empty'
   | 'cutOff'
   | 'catchingUp'
@@ -19,6 +20,7 @@ interface FaultRules {
 }
 
 export const faults: Readonly<Record<Fault, FaultRules>> = {
+  superseded: { severity: 100, isStale: true, reason: 'the cluster was restored from a backup without this node' },
   empty: { severity: 90, isStale: true, reason: 'this node has not received the flags that other nodes serve' },
   cutOff: { severity: 80, isStale: true, reason: 'cut off from nodes that serve' },
   catchingUp: { severity: 70, isStale: true, reason: 'this node is catching up after a partition' },
@@ -48,6 +50,8 @@ export interface Standing {
   /** The node and its live peers. */
   readonly groupSize: number
   readonly highestId: string
+  /** The time of its data's latest restore, or 0. Earlier releases do not report it. */
+  readonly restoredWallMs?: number | undefined
 }
 
 /** The response of a ready node that the load balancer has selected. */
@@ -59,6 +63,7 @@ export interface Claim extends Standing {
 }
 
 export interface OwnStanding extends Standing {
+  readonly restoredWallMs: number
   readonly fault: Fault | undefined
   readonly liveIds: readonly string[]
   /** True if the node has lost at least half of the mesh, or does not know its size. */
@@ -68,6 +73,10 @@ export interface OwnStanding extends Standing {
 /** Returns why this node should leave the traffic to the other one. The order is strict, so two never yield to each other. */
 export function findReasonToYield(own: OwnStanding, other: Claim): Fault | undefined {
   if (other.dataRank === dataRanks.empty) return undefined
+  // Whoever puts restored nodes behind the load balancer wants them to serve, however many old nodes are left.
+  const { restoredWallMs = own.restoredWallMs } = other
+  if (restoredWallMs !== own.restoredWallMs && own.dataRank !== dataRanks.empty)
+    return restoredWallMs > own.restoredWallMs ? 'superseded' : undefined
   if (!other.hasLostAsker) {
     // The two sides of a partition notice its start and its end at different times.
     const wasCutOff = own.fault === 'cutOff' || own.fault === 'catchingUp'

@@ -19,7 +19,7 @@ interface Waiting {
 /** Hides a new member from the replica until it has passed a check, so that no data flows in either direction. */
 export class PeerGate {
   readonly #deps: PeerGateDeps
-  readonly #admitted = new Set<Address>()
+  readonly #admitted = new Map<Address, MemberEvent>()
   readonly #waiting = new Map<Address, Waiting>()
 
   constructor(deps: PeerGateDeps) {
@@ -34,10 +34,15 @@ export class PeerGate {
     if (type !== 'up') this.#deps.onMember(event)
     else if (!this.#deps.mustCheck()) this.#admit(event)
     else {
-      // Another process has taken over the address.
+      // Another process has taken over the address, or this is a `recheck`.
       if (wasAdmitted) this.#deps.onMember({ ...event, type: 'left' })
       void this.#checkAndAdmit(event)
     }
+  }
+
+  /** Sends the admitted members through the check again. */
+  recheck(): void {
+    for (const event of [...this.#admitted.values()]) this.onMember(event)
   }
 
   onMessage(from: Address, deliver: () => void): void {
@@ -58,7 +63,7 @@ export class PeerGate {
   }
 
   #admit(event: MemberEvent): void {
-    this.#admitted.add(event.address)
+    this.#admitted.set(event.address, event)
     this.#deps.onMember(event)
   }
 }

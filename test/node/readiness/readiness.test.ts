@@ -2,6 +2,7 @@ import { expect, test } from 'vitest'
 import { Readiness, readinessTickMs } from '../../../src/node/readiness/readiness.ts'
 import { type Claim, dataRanks, faults } from '../../../src/node/readiness/standing.ts'
 import type { ReplicationFault } from '../../../src/replica/ports.ts'
+import { encodeRestoreMarker } from '../../../src/replica/restore-marker.ts'
 import { livePeer, loneNode } from '../../support/in-memory/node-view.ts'
 
 const healthy: Claim = {
@@ -28,6 +29,7 @@ interface World {
   fault?: ReplicationFault
   peerRoot?: string
   areChecked?: boolean
+  restoredWallMs?: number
 }
 
 /** `after` changes what the node sees, and resolves with the reason why it is then not ready. */
@@ -42,6 +44,12 @@ function start() {
     node: () => loneNode({ members }),
     rules: {
       fault: () => world.fault,
+      get: () =>
+        encodeRestoreMarker('0'.repeat(16), {
+          backupWallMs: 0,
+          restoredWallMs: world.restoredWallMs ?? 0,
+          members: [],
+        }),
       peers: () => (world.areChecked === false ? [] : [{ root: world.peerRoot } as never]),
       root: () => 'ours',
       silentPeers: () => [],
@@ -74,6 +82,13 @@ test.each<[string, Partial<World>, (keyof typeof faults)?]>([
   ['a node that is behind yields to a healthy peer', { fault: 'behind', claim: healthy }, 'behind'],
   ['but not to an isolated one', { fault: 'behind', claim: group(1) }],
   ['nor to one with the same fault', { fault: 'behind', claim: { ...healthy, severity: faults.behind.severity } }],
+  ['three old nodes yield to a restored one', { claim: group(1, { restoredWallMs: 1 }) }, 'superseded'],
+  ['which does not yield to them', { live: 0, dead: 2, restoredWallMs: 1, claim: group(3, { restoredWallMs: 0 }) }],
+  [
+    'but does to a larger group that reports no restore time',
+    { live: 0, dead: 2, restoredWallMs: 1, claim: group(2) },
+    'cutOff',
+  ],
 ])('%s', async (_name, world, fault) => {
   expect(await start().after(world)).toBe(fault && faults[fault].reason)
 })
@@ -87,6 +102,19 @@ test.each([
   await after({ live: 0, dead: 2, claim: group(2) })
   expect(await after({ live: 2, dead: 0, claim: healthy })).toBe(faults.catchingUp.reason)
   expect(await after(change, ms)).toBeUndefined()
+})
+
+test.each([
+  ['at once if a peer refuses it', '', readinessTickMs],
+  ['within ten seconds otherwise', 'ours', 10_000],
+])('an old node yields to a later restore %s, until it has merged', async (_name, peerRoot, ms) => {
+  const { readiness, after } = start()
+  await after({ claim: healthy })
+  await after({ peerRoot, claim: { ...healthy, restoredWallMs: 1 } }, ms)
+  readiness.onStarted()
+  expect(readiness.isSuperseded()).toBe(true)
+  expect([await after({}, 2_000), readiness.behind()]).toEqual([faults.superseded.reason, 'stale'])
+  expect(await after({ restoredWallMs: 1 })).toBeUndefined()
 })
 
 test('a node that starts among its peers serves at once, until it stops', async () => {
