@@ -33,7 +33,7 @@ More: flags-mesh help COMMAND, help all, or help with one of these topics:`
 const examples = `
 Examples:
   $ flags-mesh create checkout
-  $ flags-mesh release checkout --steps 5 25 50 100 --every 1h --guard error -e production
+  $ flags-mesh release checkout --steps 5 25 50 100 --every 1h --min-users 100 --guard error -e production
   $ flags-mesh audit --since 1h -e production
 `
 

@@ -267,6 +267,19 @@ test('a step waits for an unreachable member that only a peer knows', heavy, asy
   expect(await after(0)).toBe('On for 50%')
 })
 
+test('the plan of a time-based release says that an outage does not stop it', heavy, async () => {
+  const { run } = await company()
+  expect((await run(`${release} --dry-run`)).out).toMatch(/even during an outage.*--min-users/)
+  expect((await run(`${release} --dry-run --min-users 1`)).out).not.toContain('outage')
+})
+
+test('a release that waits for users takes one step after an outage', heavy, async () => {
+  const { run, visit, after } = await company()
+  await run(`${release} --min-users 1`)
+  await visit(5)
+  expect([await after(300), await after(0), await after(300)]).toEqual(['On for 50%', 'On for 50%', 'On for 50%'])
+})
+
 test('a step waits out a freeze', heavy, async () => {
   const { run, visit, after } = await company()
   for (const line of [`${release} --min-users 1`, 'freeze production --until +1h']) await run(line)
@@ -469,7 +482,7 @@ test('a node that has started without its peers suspends a release, but does not
   const { run, after, catalog } = await company()
   const { mesh } = releasesOf(catalog)
   mesh.deadNodes = 2
-  const prerequisite = 'set pay prerequisites=[{"flag":"base","variation":"on"}] -e production'
+  const prerequisite = 'set pay prerequisites=[{"flag":"base","variations":["on"]}] -e production'
   for (const line of ['create base', 'on base -e production', prerequisite, release, 'off base -e production'])
     expect(await run(line)).toMatchObject({ code: 0 })
   await after(0)

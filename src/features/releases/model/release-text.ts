@@ -6,8 +6,15 @@ import { bucketsCount } from '../../../evaluation/model/names.ts'
 import { pendingSteps } from '../../../evaluation/model/pending-steps.ts'
 import { rolloutIn, servedIn } from '../../../evaluation/model/served.ts'
 
-/** Describes the plan of a release, and says if no guard can stop it. */
+/** Describes the plan of a release, and says what cannot stop it. */
 export function planLines(flag: FlagDefinition, environment: string, nowMs: number, time: TimeText) {
+  const lines = describeStepsAndGuards(flag, environment, nowMs, time)
+  const hasDates = rolloutIn(flag, environment)?.schedule?.some(({ at }) => Date.parse(at) > nowMs)
+  const text = 'steps follow their dates, even during an outage. To prevent that, wait for users (--min-users)'
+  return hasDates ? [...lines, { label: 'note', text }] : lines
+}
+
+function describeStepsAndGuards(flag: FlagDefinition, environment: string, nowMs: number, time: TimeText) {
   const lines = scheduleLines(flag, environment, { label: 'now', atMs: nowMs }, time)
   if (!rolloutIn(flag, environment)?.guards)
     return [...lines, { label: 'guard', text: 'none, so nothing stops this release' }]
