@@ -35,6 +35,7 @@ export function createFeatures(node: NodeServices) {
     releases,
     webhooks: webhooks(node, {
       expiredProposals: approvals.proposals.expired,
+      proposedChanges: approvals.proposals.pendingChanges,
       staleFlags: usage.staleFlags,
       waitingReleases: (nowMs) => releases.waiting.list(nowMs),
     }),

@@ -95,6 +95,14 @@ export const writeQuery = z.strictObject({
 })
 export type WriteQuery = z.infer<typeof writeQuery>
 
+export const impact = trueOrFalse.describe('Add `impact` to the response, which says who gets a different result')
+export const previewFields = {
+  dryRun: trueOrFalse.describe('Check the change and report on it, but store nothing'),
+  impact,
+}
+/** Query parameters of a write to flags or segments. */
+export const editQuery = writeQuery.extend(previewFields)
+
 export const scopeFields = { namespace, environment }
 /** Query parameters of a read that depends on the environment. */
 export const scopeQuery = z.strictObject(scopeFields)

@@ -2,10 +2,28 @@ import { z } from 'zod'
 import { flagDocumentSchema, namedFlagSchema, segmentDocumentSchema } from '../evaluation/model/schema.ts'
 import { instant, version, warnings } from './common.ts'
 import { root } from './node.ts'
+import { previewReport } from './planned-changes.ts'
 
 /** Responses with flags and segments. */
 
-const known = { version, createdAt: instant, updatedAt: instant, updatedBy: z.string().optional(), warnings }
+const known = {
+  version,
+  createdAt: instant,
+  updatedAt: instant,
+  updatedBy: z.string().optional(),
+  warnings,
+  ...previewReport,
+}
+const ofResponse = {
+  version: true,
+  createdAt: true,
+  updatedAt: true,
+  updatedBy: true,
+  warnings: true,
+  dryRun: true,
+  approvals: true,
+  impact: true,
+} as const
 const { rolloutPercentage: _p, rollout_percentage: _u, ...flagShape } = flagDocumentSchema.shape
 
 const complete = {
@@ -23,25 +41,12 @@ export const flag = z
     environment: z.string().optional().describe('Present if the flag has the settings of one environment'),
   })
   .meta({ id: 'Flag' })
-const flagDefinition = flag.omit({
-  version: true,
-  createdAt: true,
-  updatedAt: true,
-  updatedBy: true,
-  environment: true,
-  warnings: true,
-})
+const flagDefinition = flag.omit({ ...ofResponse, environment: true })
 
 export const segment = z
   .object({ ...segmentDocumentSchema.shape, namespace: z.string(), ...known })
   .meta({ id: 'Segment' })
-const segmentDefinition = segment.omit({
-  version: true,
-  createdAt: true,
-  updatedAt: true,
-  updatedBy: true,
-  warnings: true,
-})
+const segmentDefinition = segment.omit(ofResponse)
 
 const nextCursor = z.string().optional()
 export const flags = z.object({

@@ -1,6 +1,7 @@
 import { z } from 'zod'
 import { instant, problem, version, warnings } from './common.ts'
 import { flag } from './definitions.ts'
+import { impact } from './impact.ts'
 import { requiredApprovals } from './planned-changes.ts'
 
 /** Results of evaluations, also in the format of OFREP. */
@@ -71,6 +72,7 @@ export const whatIf = z.object({
   fault: z.string().optional(),
   warnings,
   approvals: requiredApprovals,
+  impact,
 })
 
 export const ofrepFailure = z.object({ key: z.string(), errorCode, errorDetails: z.string().optional() })

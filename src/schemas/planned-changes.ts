@@ -1,6 +1,7 @@
 import { z } from 'zod'
 import { documentFormats } from '../base/document-formats.ts'
 import { instant, warnings } from './common.ts'
+import { impact } from './impact.ts'
 
 /** Responses about changes that may not be stored yet: imports, and writes with `?propose=true`. */
 
@@ -23,6 +24,17 @@ export const requiredApprovals = z
   .array(protection)
   .optional()
   .describe('Only for a dry run: the protected environments that it changes')
+/** What `dryRun=true` and `impact=true` add to the response of a write. */
+export const previewReport = {
+  dryRun: z.boolean().optional().describe('True for a dry run, which writes nothing'),
+  approvals: requiredApprovals,
+  impact,
+}
+
+export const deletionReport = z
+  .object({ warnings, ...previewReport })
+  .describe('Only with `dryRun=true` or `impact=true`')
+
 const person = z.object({ id: z.string(), name: z.string() })
 const opinion = z.object({
   by: person,
@@ -50,6 +62,7 @@ export const proposal = z
       .array(z.object({ code: z.string(), path: z.string(), message: z.string(), dependent: z.string().optional() }))
       .optional()
       .describe('Flags that require a variation which the proposal removes'),
+    impact,
     mayDecide: z.boolean().describe('True if the caller can approve or decline it'),
     applied: z.string().optional().describe('The new version of the flags and segments'),
   })
@@ -66,12 +79,11 @@ export const importReport = z.looseObject({
   format: z.enum(documentFormats).describe('The format of the imported document'),
   flags: counts,
   segments: counts,
-  dryRun: z.boolean().optional().describe('True for a dry run, which writes nothing'),
   plan: z
     .string()
     .optional()
     .describe('Only for a dry run. Send it as If-Match to import only if the result would be the same'),
-  approvals: requiredApprovals,
+  ...previewReport,
   changes: z.array(plannedChange).optional().describe('Only for a dry run: the changes, deletions first'),
   changesLeftOut: z.int().optional().describe('Number of changes omitted from the response'),
   changedNamespaces: z

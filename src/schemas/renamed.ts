@@ -1,6 +1,6 @@
 import { z } from 'zod'
 import { warnings } from './common.ts'
-import { requiredApprovals } from './planned-changes.ts'
+import { previewReport } from './planned-changes.ts'
 
 /** The response to `POST /flags/:key/rename`. */
 export const renamedResponse = () =>
@@ -9,6 +9,6 @@ export const renamedResponse = () =>
     formerKey: z.string(),
     references: z.int().describe('Number of other flags and segments that now refer to the new key'),
     warnings,
-    approvals: requiredApprovals,
+    ...previewReport,
   })
 export type Renamed = z.infer<ReturnType<typeof renamedResponse>>

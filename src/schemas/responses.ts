@@ -15,7 +15,7 @@ import {
 import { audit, changes, entry, history, verification } from './history.ts'
 import { keys, madeKey, whoAmI } from './keys.ts'
 import { health, mesh } from './node.ts'
-import { importReport, proposal } from './planned-changes.ts'
+import { deletionReport, importReport, proposal } from './planned-changes.ts'
 import { receipt } from './receipt.ts'
 
 /**
@@ -29,6 +29,7 @@ export const responses = {
   segments,
   exported,
   importReport,
+  deletionReport,
   proposal,
   environment,
   environments,

@@ -9,6 +9,7 @@ import type {
 } from '../../evaluation/model/model.ts'
 import { sameJson } from '../../evaluation/model/values/same-json.ts'
 import { changedParts, partsOf, placeOf } from '../edits/parts.ts'
+import { listChangedFields } from './changed-fields.ts'
 import { experimentLines, serveLines, type TimeText } from './definition-text.ts'
 import { describeCondition, describeRule, joinPieces } from './describe-rule.ts'
 import { nameText, valueText } from './value-text.ts'
@@ -94,6 +95,16 @@ function changedLines(name: string, before: unknown, after: unknown, time: TimeT
   return { removed: left.filter((line) => !isThere.has(line)), added: right.filter((line) => !wasThere.has(line)) }
 }
 
+/** Shows only the changed fields of a JSON value that both versions have. */
+function describeVariations(variations: object, others: object = {}): readonly string[] {
+  const otherValues = new Map(Object.entries(others))
+  return Object.entries(variations).flatMap(([name, value]) =>
+    listChangedFields(value, otherValues.get(name), nameText(name)).flatMap(({ path, before }) =>
+      before === undefined ? [] : `${path}: ${valueText(before)}`,
+    ),
+  )
+}
+
 function textsOf(name: string, value: unknown, former: unknown, time: TimeText): readonly string[] {
   switch (name) {
     case 'switchSchedule':
@@ -113,6 +124,7 @@ function textsOf(name: string, value: unknown, former: unknown, time: TimeText):
         ),
       )
     case 'variations':
+      return describeVariations(value as object, former as object | undefined)
     case 'metadata':
       return Object.entries(value as object).map(([one, content]) => `${nameText(one)}: ${valueText(content)}`)
     case 'experiment':

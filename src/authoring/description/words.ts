@@ -30,6 +30,7 @@ export function isSentence(message: string): boolean {
   return /^[A-Z][a-z]+ .*\.(?: |$)/.test(message)
 }
 
+/** Ends a long text with an ellipsis. It never leaves half of a surrogate pair, which Slack rejects. */
 export function shorten(text: string, charactersMax: number): string {
-  return text.length > charactersMax ? `${text.slice(0, charactersMax).toWellFormed()}…` : text
+  return text.length > charactersMax ? `${text.slice(0, charactersMax - 1).toWellFormed()}…` : text
 }

@@ -1,7 +1,7 @@
 import { FlagsError } from '../../base/errors.ts'
 import type { Segment } from '../../evaluation/model/model.ts'
 import { partKeyOf, partKeysOf } from '../../evaluation/model/part-keys.ts'
-import { type ResourceChange, type Revision, withoutProvenance } from '../model/resource-change.ts'
+import { type Revision, withoutProvenance } from '../model/resource-change.ts'
 import { joinParts, type SegmentBody, withParts } from '../model/segment-parts.ts'
 import { type UsersChange, withUsers } from '../model/user-lists.ts'
 import type { Catalog, WriteOptions, Written } from '../ports.ts'
@@ -18,7 +18,6 @@ interface Named {
 /** `isWhole` is false if the value lacks the users, because joining the parts of a long list takes long. */
 export interface ChangedUsers extends Written<Segment> {
   readonly isWhole: boolean
-  readonly changes: readonly ResourceChange[]
 }
 
 /**
@@ -49,9 +48,7 @@ export async function changeUsers(
   const next = ({ included = [], ...rest }: Segment) => {
     return { ...rest, included: [...new Set([...included, ...change.add]).difference(new Set(change.remove))] }
   }
-  const written = await deps.segments.revise(namespace, key, next, options)
-  const { former: before = null, value: after } = written
-  return { ...written, isWhole: true, changes: [{ kind: 'segment', ...named, before, after }] }
+  return { ...(await deps.segments.revise(namespace, key, next, options)), isWhole: true }
 }
 
 async function changeParts(
@@ -77,7 +74,15 @@ async function changeParts(
   }
   const { included: _, ...rest } = joinParts(stored, withoutUsers)
   const value = { ...rest, version: versionOf() }
-  return { value, created: false, warnings: report.warnings, isWhole: false, changes, replication }
+  return {
+    value,
+    created: false,
+    warnings: report.warnings,
+    approvals: report.approvals,
+    isWhole: false,
+    changes,
+    replication,
+  }
 }
 
 /** Returns the parts that change, and the segment if it gets more parts. */

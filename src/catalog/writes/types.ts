@@ -15,6 +15,10 @@ export interface Written<T> {
   /** The resource as this write stored it. For a deletion, only the version. */
   readonly value: T
   readonly created: boolean
+  /** A long segment has one for each part that changes. */
+  readonly changes: readonly ResourceChange[]
+  /** Only for a dry run. */
+  readonly approvals?: BatchReport['approvals']
   /** The resource that the write replaced. */
   readonly former?: T | undefined
   /** Warnings for parts of the request that have no effect or were adjusted, and for other resources that it breaks. */

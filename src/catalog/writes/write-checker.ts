@@ -66,7 +66,7 @@ export class WriteChecker {
     this.#deps = deps
   }
 
-  /** Checks and admits a single write without a pause. Throws INVALID and the errors of policies. */
+  /** Checks a single write without a pause, and admits it unless it is a dry run. Throws INVALID and the errors of policies. */
   checkWrite(change: ResourceChange, options: WriteOptions): Admitted {
     const findings = this.#findingsOfOne(change, options, this.#deps.ruleset)
     const rejected = findings.filter(({ faults }) => faults.length > 0)
@@ -75,7 +75,7 @@ export class WriteChecker {
     return {
       change: accepted,
       warnings: collectWarnings(findings),
-      options: this.#deps.policies.one(accepted, options),
+      options: options.kind === 'preview' ? options : this.#deps.policies.one(accepted, options),
     }
   }
 

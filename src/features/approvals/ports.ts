@@ -59,6 +59,8 @@ export interface Proposals {
   rejectionOf(proposal: Proposal, person: Person): string | undefined
   /** Returns the changes for approvers. See `ServedBefore`. */
   shownChanges(proposal: ProposalStatus): readonly ResourceChange[]
+  /** Returns what applying an open proposal would change now, or undefined if there is no such proposal. */
+  pendingChanges(id: string): readonly ResourceChange[] | undefined
   /** Returns whether a view includes all changes of a proposal. */
   covers(permissions: Permissions, proposal: Pick<Proposal, 'changes'>): boolean
 }

@@ -6,7 +6,7 @@ import { requireRole } from '../../http/access/guard.ts'
 import { permissionsWithRole } from '../../http/access/select-grants.ts'
 import { addWarning } from '../../http/add-warning.ts'
 import { invalid } from '../../http/openapi/operation.ts'
-import { ackFields, approvalFields, key, reason } from '../../http/schemas.ts'
+import { ackFields, approvalFields, impact, key, reason } from '../../http/schemas.ts'
 import type { App } from '../../http/types.ts'
 import type { Decided, Person, ProposalStatus } from './ports.ts'
 import { type ProposalResponseDeps, personOf, proposalResponse, wholeProposalResponse } from './proposing.ts'
@@ -62,7 +62,7 @@ export function proposalRoutes(app: App, deps: ProposalResponseDeps): void {
         responses: { 200: 'proposal' },
       },
     },
-    schema: { params: idParams },
+    schema: { params: idParams, querystring: z.looseObject({ impact }) },
     handler: async (request) => responseOf(request, deps, { status: await visible(request, deps) }),
   })
 

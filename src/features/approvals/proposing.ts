@@ -82,7 +82,11 @@ export async function wholeProposalResponse(
   const found = await deps.warningCollector.ofChanges(status.changes, request.permissions)
   const adjusted = ofWrite.filter(({ path }) => request.permissions.seesPath(path))
   const warnings = shownWarnings([...takeBodyWarnings(request), ...adjusted, ...found])
-  return { ...proposalResponse(request, deps, status, true), ...(warnings.length > 0 && { warnings }) }
+  const isAsked = (request.query as { readonly impact?: boolean }).impact
+  const impact = isAsked
+    ? await request.reportImpact(deps.proposals.pendingChanges(status.id) ?? status.changes)
+    : undefined
+  return { ...proposalResponse(request, deps, status, true), impact, ...(warnings.length > 0 && { warnings }) }
 }
 
 /** Responds with 202 to a write that became a proposal. Covers all routes of the scope that are added later. */

@@ -7,10 +7,9 @@ import {
 } from '@modelcontextprotocol/server'
 import { z } from 'zod'
 import { printable } from '../../base/text/printable.ts'
-import { defaultEnvironment, patchIn } from '../../evaluation/model/effective-settings.ts'
-import { aboutProperties } from '../../evaluation/model/flag-properties.ts'
-import type { Flag } from '../../evaluation/model/model.ts'
-import { type AgentApi, type AgentRequest, ApiRejection, flagPath } from './api.ts'
+import { patchIn } from '../../evaluation/model/effective-settings.ts'
+import { type AgentApi, type AgentRequest, flagPath } from './api.ts'
+import { requestWithImpact } from './request-with-impact.ts'
 
 /** A prepared request, which the node receives only after the user has seen it. */
 export interface PlannedWrite {
@@ -57,16 +56,15 @@ export function whyUnasked({ request }: PlannedWrite, canAsk: boolean): string |
 export async function ask(planned: PlannedWrite, state: string, api: AgentApi): Promise<InputRequiredResult> {
   const { flag, effect, request } = planned
   const { reason } = request.query ?? {}
-  const warnings = await warningsOf(planned, api)
+  const { impact, warnings } = await previewWrite(planned, api)
   const lines = [
     `${effect}?`,
+    ...impact,
     JSON.stringify(request.body),
     ...(planned.override ? [`Warning: ${planned.override}`] : []),
     ...warnings.map(({ path, message }) => `Warning: ${path} ${message}`),
     ...(reason === undefined ? [] : [`Reason: ${reason}`]),
-    ...(request.method === 'PATCH'
-      ? [await inherited(planned, api), await affected(planned, api)].filter(Boolean)
-      : []),
+    ...(request.method === 'PATCH' ? [await affected(planned, api)] : []),
     `Enter ${flag} to confirm.`,
   ]
   const message = lines.map(printable).join('\n')
@@ -83,44 +81,21 @@ interface Warning {
 }
 
 /** Validates a change without storing it. Throws ApiRejection, so that users see only valid changes. */
-export async function warningsOf({ flag, request }: PlannedWrite, api: AgentApi): Promise<readonly Warning[]> {
+export async function previewWrite(
+  { flag, request }: PlannedWrite,
+  api: AgentApi,
+): Promise<{ readonly impact: readonly string[]; readonly warnings: readonly Warning[] }> {
   const { method, body, query = {} } = request
   const { namespace, environment } = query
   const draft = method === 'PATCH' ? { key: flag, patch: patchIn(environment, body) } : { flag: body }
   const path = '/whatif'
-  const answer = await api.request({ method: 'POST', path, query: { namespace }, body: { ...draft, contexts: [] } })
-  return (answer.warnings ?? []) as readonly Warning[]
-}
-
-/** Properties that never affect an evaluation. */
-const about: ReadonlySet<string> = new Set(aboutProperties)
-
-/** Returns the other environments that a change of `default` affects, or ''. Production is often one of them. */
-async function inherited({ flag, request }: PlannedWrite, api: AgentApi): Promise<string> {
-  const { namespace, environment = defaultEnvironment } = request.query ?? {}
-  if (environment !== defaultEnvironment) return ''
-  const parts = Object.keys(request.body as object).filter((part) => part !== 'environments' && !about.has(part))
-  const { environments: own = {} } = (await api.request({
-    method: 'GET',
-    path: flagPath(flag),
+  const answer = await requestWithImpact(api, {
+    method: 'POST',
+    path,
     query: { namespace },
-  })) as Pick<Flag, 'environments'>
-  const names = await environmentsOf(api, namespace)
-  const inherits = (name: string) =>
-    parts.some((part) => !Object.hasOwn(own[name] ?? {}, part === 'rolloutPercentage' ? 'fallthrough' : part))
-  const found = names.filter((name) => name !== defaultEnvironment && inherits(name))
-  return found.length === 0 ? '' : `Also changes ${found.join(', ')}.`
-}
-
-/** Returns the environments of a namespace. Nodes of 0.3.0 and earlier have no list. */
-async function environmentsOf(api: AgentApi, namespace: string | undefined): Promise<readonly string[]> {
-  try {
-    const { environments } = await api.request({ method: 'GET', path: '/environments', query: { namespace } })
-    return (environments as readonly { readonly name: string }[]).map(({ name }) => name)
-  } catch (error) {
-    if (error instanceof ApiRejection) return []
-    throw error
-  }
+    body: { ...draft, contexts: [] },
+  })
+  return { impact: answer.impact ?? [], warnings: (answer.warnings ?? []) as readonly Warning[] }
 }
 
 /** Returns the evaluations that the change can affect. Other environments inherit the settings of `default`. */

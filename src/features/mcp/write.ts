@@ -9,6 +9,7 @@ import {
   type ServerContext,
 } from '@modelcontextprotocol/server'
 import { describeSettings } from '../../authoring/description/settings-text.ts'
+import { kindOfPatches } from '../../authoring/edits/switch-patches.ts'
 import { clusterNow } from '../../base/cluster-clock.ts'
 import { reasonCharactersMax } from '../../base/limits.ts'
 import type { Flag } from '../../evaluation/model/model.ts'
@@ -18,11 +19,12 @@ import {
   isAnswered,
   type PlannedWrite,
   type PlannedWrites,
+  previewWrite,
   rejectionIn,
-  warningsOf,
   whyUnasked,
 } from './confirmation.ts'
 import { describeOverride } from './describe-override.ts'
+import { requestWithImpact } from './request-with-impact.ts'
 import type { WritingTool } from './tool.ts'
 import { failed, succeeded } from './tool-result.ts'
 
@@ -56,9 +58,9 @@ export async function runWritingTool(tool: WritingTool, input: object, call: Cal
   if (environments || !mayWrite) return written(planned, api)
   const obstacle = whyUnasked(planned, client.canAsk)
   if (obstacle === undefined) return ask(planned, await writes.sign(planned, context), api)
-  await warningsOf(planned, api)
+  const { impact } = await previewWrite(planned, api)
   const detail = `${obstacle} Nothing was changed. Ask the user to run the command or to use the dashboard.`
-  return failed({ detail, command: planned.command, page: pageOf(planned, api) })
+  return failed({ detail, impact, command: planned.command, page: pageOf(planned, api) })
 }
 
 type ToolResult = CallToolResult | InputRequiredResult
@@ -109,8 +111,9 @@ function pageOf({ flag, request: { method, query = {} } }: PlannedWrite, { url }
 /** Sends a change to the node, and returns its effect. Proposes it if other people must approve it. */
 async function written({ request, override }: PlannedWrite, api: AgentApi): Promise<CallToolResult> {
   try {
-    const response = await api.request(request)
-    const { warning, warnings } = response
+    const isSwitchOff = request.method === 'PATCH' && kindOfPatches([request.body]) === 'switch-off'
+    const response = await (isSwitchOff ? api.request(request) : requestWithImpact(api, request))
+    const { impact, warning, warnings } = response
     const flag = response as unknown as Flag
     const { key, version, fallthrough } = flag
     const { environment } = request.query ?? {}
@@ -118,15 +121,15 @@ async function written({ request, override }: PlannedWrite, api: AgentApi): Prom
     const guards = fallthrough && 'rollout' in fallthrough ? fallthrough.rollout.guards : undefined
     const events = guards?.map(({ event }) => `"${event}"`).join(' and ')
     const next = events && `Check that applications report ${events} with POST /track. The guard needs these events.`
-    return succeeded({ key, environment, state, guards, version, override, warning, warnings, next })
+    return succeeded({ key, environment, impact, state, guards, version, override, warning, warnings, next })
   } catch (error) {
     if (!(error instanceof ApiRejection && error.problem.code === 'APPROVAL_REQUIRED')) throw error
-    const response = await api.request({ ...request, query: { ...request.query, propose: 'true' } })
-    const { id, url, required, key, version, warning } = response
+    const response = await requestWithImpact(api, { ...request, query: { ...request.query, propose: 'true' } })
+    const { id, url, required, key, version, warning, impact } = response
     // The retry may reach another node, or the protection may be gone, in which case the change has been made.
     if (url === undefined) return succeeded({ key, version, warning })
     const detail =
       'Nothing has changed yet. The change is proposed, because this environment needs approvals. Give the URL to the user.'
-    return succeeded({ detail, proposal: id, url, approvalsNeeded: required, warning })
+    return succeeded({ detail, impact, proposal: id, url, approvalsNeeded: required, warning })
   }
 }

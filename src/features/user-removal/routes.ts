@@ -9,7 +9,7 @@ import type { Ruleset } from '../../evaluation/ruleset/ruleset.ts'
 import { type Access, overviewing } from '../../http/access/access.ts'
 import { findReadPermissions } from '../../http/access/select-grants.ts'
 import { invalid } from '../../http/openapi/operation.ts'
-import { ackFields, approvalFields, key, reason, trueOrFalse } from '../../http/schemas.ts'
+import { ackFields, approvalFields, key, previewFields, reason } from '../../http/schemas.ts'
 import type { RouteServices } from '../../http/services.ts'
 import type { App } from '../../http/types.ts'
 import { sendChanges } from '../../http/writes/writing.ts'
@@ -19,7 +19,7 @@ import { removalResponse } from './schemas.ts'
 
 const removalQuery = z.strictObject({
   namespace: key.optional().describe('Default: all'),
-  dryRun: trueOrFalse.describe('Return the places without writing'),
+  ...previewFields,
   ...ackFields,
   ...approvalFields,
   reason,

@@ -1,6 +1,6 @@
 import { z } from 'zod'
 import { warnings } from '../../schemas/common.ts'
-import { requiredApprovals } from '../../schemas/planned-changes.ts'
+import { previewReport } from '../../schemas/planned-changes.ts'
 
 const places = () =>
   z.array(
@@ -23,6 +23,6 @@ export const removalResponse = () =>
       'Places that a person must change, because the value can mean others or the caller cannot write there',
     ),
     warnings,
-    approvals: requiredApprovals,
+    ...previewReport,
   })
 export type Removal = z.infer<ReturnType<typeof removalResponse>>

@@ -1,3 +1,4 @@
+import { shorten } from '../../authoring/description/words.ts'
 import { allNamespaces } from '../../base/register-keys.ts'
 import { firstNames } from '../../base/text/list-text.ts'
 import { printable } from '../../base/text/printable.ts'
@@ -24,6 +25,8 @@ interface News {
     readonly changes?: readonly string[]
     readonly summary?: readonly string[]
     readonly stops?: readonly { readonly environment: string }[]
+    /** Of a new proposal. */
+    readonly impact?: readonly string[]
     /** Of a release that waits. */
     readonly environment?: string
     /** Of a stale flag. */
@@ -61,7 +64,7 @@ export function summaryOf(bodies: readonly string[]): string {
   const events = bodies.map((body) => JSON.parse(body) as News)
   // The events of one write share their version.
   const writes = [...Map.groupBy(events, ({ type, data }) => data.version ?? type).values()]
-  const lines = writes.slice(-writesMax).map((write) => `• ${shortened(writeLine(write), lineCharactersMax)}`)
+  const lines = writes.slice(-writesMax).map((write) => `• ${shorten(writeLine(write), lineCharactersMax)}`)
   const earlier = writes.slice(0, -writesMax).flat().length
   const all = [`${events.length} events`, ...(earlier > 0 ? [`• ${earlier} earlier ones`] : []), ...lines]
   return JSON.stringify({ type: summaryType, data: { lines: all } })
@@ -103,8 +106,13 @@ function linesOf(news: News): readonly string[] {
   const { kind, actor, summary = [] } = data
   // Their summary is one sentence with its subject.
   if ((kind === 'proposal' || kind === 'protection') && summary.length > 0)
-    return [`${summary[0]} (${actor})`, ...reason]
+    return [`${summary[0]} (${actor})`, ...(data.impact ?? []).map(addBullet), ...reason]
   return [headline(news), ...reason, ...staleLines(data), ...summary.map((line) => `• ${line}`)]
+}
+
+/** Chats collapse the spaces that indent a line. */
+function addBullet(line: string): string {
+  return line.replace(/^ +/, '• ')
 }
 
 /** `ada changed the flag checkout` */
@@ -124,12 +132,7 @@ function headline({ type, data }: News): string {
 }
 
 function textOf(lines: readonly string[]): string {
-  return shortened(lines.map(printable).join('\n'), textCharactersMax)
-}
-
-/** Ends a long text with an ellipsis. Slack rejects half of a surrogate pair. */
-export function shortened(text: string, charactersMax: number): string {
-  return text.length > charactersMax ? `${text.slice(0, charactersMax - 1).toWellFormed()}…` : text
+  return shorten(lines.map(printable).join('\n'), textCharactersMax)
 }
 
 function staleLines({ reasons = [], variation, expectedUntil, owner }: News['data']): string[] {

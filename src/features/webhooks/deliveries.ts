@@ -45,6 +45,8 @@ export interface DeliveriesDeps {
   readonly hooks: Pick<Webhooks, 'list' | 'find' | 'disable'>
   readonly log: Pick<Catalog['log'], 'readDefinitions' | 'query'>
   readonly marks: DeliveryMarks
+  /** Returns who a new proposal affects, and undefined for other entries. */
+  readonly describeImpact?: (entry: LogEntry) => Steps<readonly string[] | undefined>
   /** The time of the restored backup, if any. A backup has no marks, so earlier messages count as delivered. */
   readonly backupWallMs?: () => number
   /**
@@ -126,16 +128,20 @@ export class Deliveries {
 
   /** Queues an entry for all webhooks that want it. Waits `restMs` for the marks of other nodes. */
   *offer(entry: LogEntry, restMs = 0, webhooks = this.#deps.hooks.list()): Steps {
-    const { log } = this.#deps
     // All webhooks with the same event share a body.
     const bodies = new Map<WebhookEvent, string>()
     for (const webhook of webhooks) {
       const type = webhookEventOf(webhook, entry)
       if (type === undefined) continue
-      const body = bodies.get(type) ?? bodyOf(type, entry, yield* log.readDefinitions(entry))
+      const body = bodies.get(type) ?? (yield* this.#createBody(type, entry))
       bodies.set(type, body)
       this.tell(webhook, { id: entry.id, at: entry.at, body }, restMs)
     }
+  }
+
+  *#createBody(type: WebhookEvent, entry: LogEntry): Steps<string> {
+    const { log, describeImpact } = this.#deps
+    return bodyOf(type, entry, yield* log.readDefinitions(entry), describeImpact && (yield* describeImpact(entry)))
   }
 
   /** True if a webhook wants this entry and no node has delivered it. */
@@ -215,7 +221,7 @@ export class Deliveries {
     const entry = withScheduled(entries, nodeTime.wallMs(), true).find((one) => one.id === id)
     const type = entry && webhookEventOf(stored.hook, entry)
     if (!type) return undefined
-    const body = bodyOf(type, entry, await yieldEvery(log.readDefinitions(entry)))
+    const body = await yieldEvery(this.#createBody(type, entry))
     const message = signedMessage(stored, { entryId: id, body, pageUrl }, nodeTime.wallMs())
     const response = await post(message, allowPrivate).catch((error: Error) => error)
     const result = resultOf(response)

@@ -12,6 +12,7 @@ import type { ReplicaEvent } from '../../replica/ports.ts'
 import { readRestoreMarker } from '../../replica/restore-marker.ts'
 import { Deliveries } from './deliveries.ts'
 import { DeliveryMarks } from './delivery-marks.ts'
+import { describeProposal } from './describe-proposal.ts'
 import type { News } from './message.ts'
 import { expiredNews, type NewsSources, staleNews, waitingNews } from './news.ts'
 import { sendTest } from './send-test.ts'
@@ -48,12 +49,32 @@ export function deliverWebhooks(deps: WebhookDeps) {
   const { log } = catalog
   const marks = shareMarks({ counting, counters, now })
   const backupWallMs = () => readRestoreMarker(deps.rules)?.backupWallMs ?? 0
-  const deliveries = new Deliveries({ hooks, log, marks, backupWallMs, rank, allowPrivate, pageUrl, logger })
+  const deliveries = new Deliveries({
+    describeImpact,
+    hooks,
+    log,
+    marks,
+    backupWallMs,
+    rank,
+    allowPrivate,
+    pageUrl,
+    logger,
+  })
   const startedMs = now().wallMs
 
   function* offer(entry: LogEntry, webhooks = hooks.list()): Steps {
     const atMs = Date.parse(entry.at)
     if (atMs > now().wallMs - newsMs) yield* deliveries.offer(entry, atMs < startedMs ? settleMs : 0, webhooks)
+  }
+
+  function* describeImpact({ kind, change, key }: LogEntry): Steps<readonly string[] | undefined> {
+    const changes = kind === 'proposal' && change === 'created' ? deps.sources.proposedChanges?.(key) : undefined
+    try {
+      return changes && (yield* describeProposal({ stored: deps.catalog.ruleset, changes, nowMs: now().wallMs }))
+    } catch (error) {
+      logger.warn({ err: error }, 'failed to compute the impact of a change')
+      return undefined
+    }
   }
 
   /** Registers whose changes are not offered yet: thousands after an import, and each takes up to a millisecond. */
@@ -65,8 +86,8 @@ export function deliverWebhooks(deps: WebhookDeps) {
       for (const registerKey of changed) {
         changed.delete(registerKey)
         const entry = log.entry(registerKey)
-        // Only segments can take long to read. A pause would let a flag's next change reach chats first.
-        if (entry?.kind === 'segment') yield* offer(entry)
+        // Only segments and proposals can take long. A pause would let a flag's next change reach chats first.
+        if (entry?.kind === 'segment' || entry?.kind === 'proposal') yield* offer(entry)
         else if (entry) runAtOnce(offer(entry))
         yield
       }
@@ -80,7 +101,7 @@ export function deliverWebhooks(deps: WebhookDeps) {
     const chats = hooks.list().filter(({ format }) => format !== 'event')
     if (chats.length === 0) return
     for (const entry of registerKeys.flatMap((registerKey) => log.entry(registerKey) ?? []))
-      runAtOnce(offer(entry, chats))
+      if (entry.kind !== 'proposal') runAtOnce(offer(entry, chats))
   }
 
   function offerScheduled({ kind, resource, ...instant }: DueChange): void {

@@ -1,12 +1,13 @@
 import { createHmac } from 'node:crypto'
 import { changeText, describeChanges } from '../../authoring/description/describe-changes.ts'
 import { entrySummaries } from '../../authoring/description/entry-text.ts'
+import { shorten } from '../../authoring/description/words.ts'
 import { isObject } from '../../base/is-object.ts'
 import { utcText } from '../../base/text/utc-text.ts'
 import type { ChangedDefinitions } from '../../catalog/audit-log/change-log.ts'
 import type { LogEntry } from '../../catalog/audit-log/log-entry.ts'
 import { loggedStopTexts } from '../../evaluation/model/stop.ts'
-import { bodyFor, shortened } from './chat.ts'
+import { bodyFor } from './chat.ts'
 import type { StoredWebhook, WebhookEvent } from './webhooks.ts'
 
 /** An HTTP request to a webhook. */
@@ -33,13 +34,18 @@ const summaryCharactersMax = 400
 const summarizedKinds: ReadonlySet<string> = new Set(['flag', 'segment', 'protection', 'proposal'])
 
 /** Returns the body for an audit log entry, with the differences instead of the definition, which can be long. */
-export function bodyOf(type: WebhookEvent, entry: LogEntry, definitions: ChangedDefinitions): string {
+export function bodyOf(
+  type: WebhookEvent,
+  entry: LogEntry,
+  definitions: ChangedDefinitions,
+  impact?: readonly string[],
+): string {
   const { namespace, kind, key, change, version, actor, reason, approval, stops, node } = entry
   const data = { namespace, kind, key, change, version, actor: actor.name, reason, approval, stops, node }
   return JSON.stringify({
     type,
     timestamp: entry.at,
-    data: { ...data, ...changesIn(entry, definitions), ...summaryIn(entry, definitions) },
+    data: { ...data, ...changesIn(entry, definitions), ...summaryIn(entry, definitions), impact },
   })
 }
 
@@ -66,7 +72,7 @@ function summaryIn(entry: LogEntry, { before, after }: ChangedDefinitions) {
   if (!summarizedKinds.has(entry.kind)) return {}
   const definitions = { before: isObject(before) ? before : null, after: isObject(after) ? after : null }
   const lines = entrySummaries({ ...entry, ...definitions, beforeVersion: entry.before }, utcText)
-  const shown = lines.slice(0, summaryLinesMax).map((line) => shortened(line, summaryCharactersMax))
+  const shown = lines.slice(0, summaryLinesMax).map((line) => shorten(line, summaryCharactersMax))
   const more = lines.length - shown.length
   return lines.length === 0 ? {} : { summary: more > 0 ? [...shown, `${more} more`] : shown }
 }

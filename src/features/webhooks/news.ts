@@ -1,5 +1,6 @@
 import { proposalKeptMs } from '../../base/limits.ts'
 import { wallMsOf } from '../../base/register.ts'
+import type { ResourceChange } from '../../catalog/model/resource-change.ts'
 import { secrets } from '../../node/crypto.ts'
 import type { News } from './message.ts'
 
@@ -28,6 +29,8 @@ interface WaitingRelease {
 /** What other features know about events that happen without a write, and so have no entry in the audit log. */
 export interface NewsSources {
   expiredProposals?(): readonly ExpiredProposal[]
+  /** The audit log only names the flags and segments that a proposal changes. */
+  proposedChanges?(id: string): readonly ResourceChange[] | undefined
   waitingReleases?(nowMs: number): readonly WaitingRelease[]
   staleFlags?(): Promise<readonly StaleFlag[]>
 }

@@ -31,9 +31,16 @@ export interface ReadQueues {
   readonly flagHistory: ReadQueue
   /** For reads that join the users of long segments, which should not wait behind the audit log. */
   readonly segments: ReadQueue
+  /** For the impact of changes, which can keep 20,000 example contexts at a time. */
+  readonly impact: ReadQueue
 }
 
 export function createReadQueues(): ReadQueues {
   // With two slots, a single slow read does not hold up the quick ones.
-  return { history: new ReadQueue(2), flagHistory: new ReadQueue(2), segments: new ReadQueue(1) }
+  return {
+    history: new ReadQueue(2),
+    flagHistory: new ReadQueue(2),
+    segments: new ReadQueue(1),
+    impact: new ReadQueue(3),
+  }
 }

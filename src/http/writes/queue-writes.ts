@@ -96,7 +96,8 @@ function describeWrite(reply: FastifyReply, details: BodyDetails): WriteRequest 
   const { request } = reply
   const query = request.query as Query
   const { ack, timeoutMs, hold, propose } = query
-  const { reason = query.reason, environment = query.environment, dryRun = query.dryRun, kind = 'change' } = details
+  const { reason = query.reason, environment = query.environment, kind = 'change' } = details
+  const dryRun = details.dryRun || query.dryRun
   const ifNoneMatch = request.headers['if-none-match']
   if (ifNoneMatch !== undefined && ifNoneMatch !== '*')
     throw new FlagsError('MALFORMED', 'Writes support only If-None-Match: *, not versions.')

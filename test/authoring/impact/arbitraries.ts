@@ -133,7 +133,13 @@ export function drawEdit(comparison: fc.Arbitrary<object>) {
     exists: pick(true, true, true, true, true, false),
   }
   const state = fc.record(settings)
-  const edited = pick(...(Object.keys(settings) as (keyof typeof settings)[]), 'firstIf', 'firstIf', 'rules', 'rules')
+  const edited = pick<keyof typeof settings>(
+    ...(Object.keys(settings) as (keyof typeof settings)[]),
+    'firstIf',
+    'firstIf',
+    'rules',
+    'rules',
+  )
   return fc.tuple(state, state, edited).map(([before, other, name]) =>
     [before, { ...before, [name]: other[name] }].map((one) => {
       const { enabled, switchSchedule, fallthrough, offVariation, prerequisites, included, excluded } = one

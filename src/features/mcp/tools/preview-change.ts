@@ -1,6 +1,7 @@
 import { z } from 'zod'
 import { patchIn } from '../../../evaluation/model/effective-settings.ts'
 import { findEnvironment } from '../api.ts'
+import { requestWithImpact } from '../request-with-impact.ts'
 import { environment, key, namespace, patch, readingTool } from '../tool.ts'
 
 interface Preview {
@@ -14,12 +15,12 @@ export const previewChange = readingTool({
   name: 'preview_change',
   title: 'Preview a change',
   description:
-    'Validates a change and returns its warnings and the contexts that would get another value in one environment.',
+    'Validates a change and returns who it affects, its warnings, and the contexts that would get another value.',
   input: z.strictObject({ key, patch, contexts: z.array(z.looseObject({})).optional(), namespace, environment }),
   list: 'results',
   async read({ key, patch, contexts = [], ...query }, api) {
     const body = { key, patch: patchIn(query.environment, patch), contexts }
-    const result = await api.request({ method: 'POST', path: '/whatif', query, body })
+    const result = await requestWithImpact(api, { method: 'POST', path: '/whatif', query, body })
     const results = (result.results as Preview[]).filter(({ changes }) => changes)
     return { ...result, environment: await findEnvironment(api, query), contexts: contexts.length, results }
   },

@@ -6,10 +6,10 @@ import { differences } from '../../../catalog/model/document-diff.ts'
 import { type ResourceChange, withoutProvenance } from '../../../catalog/model/resource-change.ts'
 import type { Flag } from '../../../evaluation/model/model.ts'
 import { warnings } from '../../../schemas/common.ts'
-import { requiredApprovals } from '../../../schemas/planned-changes.ts'
+import { previewReport } from '../../../schemas/planned-changes.ts'
 import { writing } from '../../access/access.ts'
 import { ifMatch, invalid, stale } from '../../openapi/operation.ts'
-import { key, trueOrFalse } from '../../schemas.ts'
+import { key } from '../../schemas.ts'
 import type { RouteServices } from '../../services.ts'
 import type { App } from '../../types.ts'
 import { sendChanges } from '../../writes/writing.ts'
@@ -27,7 +27,7 @@ export const bulkReport = z.object({
     .optional()
     .describe('Flags and segments with later changes, which stay as they are'),
   warnings,
-  approvals: requiredApprovals,
+  ...previewReport,
 })
 const definition = z.looseObject({})
 const differing = z.object({ path: z.string(), before: z.unknown().optional(), after: z.unknown().optional() })
@@ -45,7 +45,6 @@ const bulkQuery = flagPatchQuery.extend({
   from: key
     .optional()
     .describe('Copy the settings of this environment to `environment`. The patches must be empty; {} copies all flags'),
-  dryRun: trueOrFalse.describe('Return the changes without writing them'),
 })
 const patches = z.record(z.string(), z.record(z.string(), z.unknown()).nullable())
 

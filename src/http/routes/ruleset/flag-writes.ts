@@ -7,11 +7,11 @@ import { flagDocumentSchema, flagKeySchema } from '../../../evaluation/model/sch
 import { writing } from '../../access/access.ts'
 import * as examples from '../../openapi/examples.ts'
 import { ifMatch, invalid, missing, patchBody, stale } from '../../openapi/operation.ts'
-import { key, keyParams, trueOrFalse, writeQuery } from '../../schemas.ts'
+import { editQuery, key, keyParams, trueOrFalse } from '../../schemas.ts'
 import type { App } from '../../types.ts'
 import { sendWritten } from '../../writes/writing.ts'
 
-export const flagWriteQuery = writeQuery.extend({
+export const flagWriteQuery = editQuery.extend({
   environment: key.optional().describe("Change only this environment's settings"),
 })
 

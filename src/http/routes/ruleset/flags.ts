@@ -42,7 +42,8 @@ const readQuery = z.strictObject({ namespace, environment: shownAs })
 type FlagDeps = Pick<RouteServices, 'catalog' | 'warningCollector'>
 
 /** Adds `/flags`: list, read, create, delete, replace, change and roll out. */
-export function flagRoutes(app: App, { catalog, warningCollector: { ofFlag: warn } }: FlagDeps): void {
+export function flagRoutes(app: App, { catalog, warningCollector }: FlagDeps): void {
+  const warn = warningCollector.ofFlag
   app.route({
     method: 'GET',
     url: '/flags',
@@ -101,7 +102,7 @@ export function flagRoutes(app: App, { catalog, warningCollector: { ofFlag: warn
     },
   })
 
-  createAndDeleteRoutes(app, 'flag', catalog.flags, warn)
+  createAndDeleteRoutes(app, 'flag', catalog.flags, warn, warningCollector)
   flagWriteRoutes(app, { catalog, warn })
   rolloutRoute(app, { catalog, warn })
 }

@@ -29,13 +29,13 @@ import { writing } from '../../access/access.ts'
 import { findReadPermissions } from '../../access/select-grants.ts'
 import * as examples from '../../openapi/examples.ts'
 import { ifMatch, invalid } from '../../openapi/operation.ts'
-import { key, trueOrFalse, writeQuery } from '../../schemas.ts'
+import { editQuery, key, trueOrFalse } from '../../schemas.ts'
 import { acceptYaml, createYamlParser, yamlNotesOf } from '../../server/yaml-body.ts'
 import type { RouteServices } from '../../services.ts'
 import type { App } from '../../types.ts'
 import { sendChanges } from '../../writes/writing.ts'
 
-const importQuery = writeQuery.extend({
+const importQuery = editQuery.extend({
   mode: z.enum(['merge', 'replace']).default('merge').describe('replace also deletes what the document leaves out'),
   format: z.enum(documentFormats).optional().describe('Default: recognized by the content'),
   environment: key.optional().describe('Write only this environment. Default: those that the document names'),

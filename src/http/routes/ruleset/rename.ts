@@ -6,12 +6,11 @@ import { flagKeySchema } from '../../../evaluation/model/schema.ts'
 import { renamedResponse } from '../../../schemas/renamed.ts'
 import { writing } from '../../access/access.ts'
 import { exists, ifMatch, invalid, missing, stale } from '../../openapi/operation.ts'
-import { keyParams, trueOrFalse, writeQuery } from '../../schemas.ts'
+import { editQuery, keyParams } from '../../schemas.ts'
 import type { RouteServices } from '../../services.ts'
 import type { App } from '../../types.ts'
 import { sendChanges } from '../../writes/writing.ts'
 
-const renameQuery = writeQuery.extend({ dryRun: trueOrFalse.describe('Return the report without writing') })
 const renameBody = z.strictObject({ to: flagKeySchema.describe('The new key') })
 
 /** Adds `POST /flags/:key/rename`. */
@@ -33,7 +32,7 @@ export function renameRoute(
         responses: { 200: renamedResponse },
       },
     },
-    schema: { params: keyParams, querystring: renameQuery, body: renameBody },
+    schema: { params: keyParams, querystring: editQuery, body: renameBody },
     async handler(request, reply) {
       const {
         params: { key },
@@ -60,7 +59,7 @@ export function renameRoute(
         warnings: [...warnings, ...lost, ...renameWarnings(flag, to)],
       }
       // The other warnings of these flags would only repeat with the new key.
-      return sendChanges(reply, { ...written, changes: [], value }, warningCollector)
+      return sendChanges(reply, { ...written, value }, { ofChanges: async () => [] })
     },
   })
 }

@@ -2,7 +2,7 @@ import { z } from 'zod'
 import { flagKeySchema } from '../../../evaluation/model/schema.ts'
 import { type Access, overviewing } from '../../access/access.ts'
 import { ifMatch, invalid } from '../../openapi/operation.ts'
-import { ackFields, approvalFields, key, reason } from '../../schemas.ts'
+import { ackFields, approvalFields, key, previewFields, reason } from '../../schemas.ts'
 import type { RouteServices } from '../../services.ts'
 import type { App } from '../../types.ts'
 import { sendChanges } from '../../writes/writing.ts'
@@ -12,6 +12,7 @@ const undoQuery = z.strictObject({
   namespace: key.optional().describe('Only this one; all of them when left out'),
   ...ackFields,
   ...approvalFields,
+  ...previewFields,
   reason,
 })
 const undoBody = z.strictObject({

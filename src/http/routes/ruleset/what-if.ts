@@ -17,7 +17,7 @@ import { warnOfEnvironment } from '../../evaluation/warnings.ts'
 import { WorkBudget } from '../../evaluation/work-budget.ts'
 import * as examples from '../../openapi/examples.ts'
 import { invalid, missing } from '../../openapi/operation.ts'
-import { context, scopeQuery } from '../../schemas.ts'
+import { context, impact, scopeQuery } from '../../schemas.ts'
 import type { RouteServices } from '../../services.ts'
 import type { App } from '../../types.ts'
 import { describeCaller } from '../../writes/queue-writes.ts'
@@ -57,7 +57,7 @@ export function whatIfRoute(app: App, { budgets, catalog, meter, warningCollecto
         responses: { 200: 'whatIf' },
       },
     },
-    schema: { querystring: scopeQuery, body: whatIfBody },
+    schema: { querystring: scopeQuery.extend({ impact }), body: whatIfBody },
     async handler(request, reply) {
       const { namespace, environment } = request.query
       const { flag, key, patch } = request.body
@@ -119,6 +119,9 @@ export function whatIfRoute(app: App, { budgets, catalog, meter, warningCollecto
         fault: issueText(draft.fault, faults),
         ...(warnings.length > 0 && { warnings }),
         ...(approvals.length > 0 && { approvals }),
+        impact: await request.reportImpact([
+          { kind: 'flag', namespace, key: definition.key, before: held ?? null, after: adjusted },
+        ]),
       })
       return sendToClient(reply, { json, headers: {} })
     },
