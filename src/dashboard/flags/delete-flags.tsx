@@ -3,7 +3,8 @@ import { protections } from '../state/approvals.ts'
 import { deleteFlags } from '../state/bulk.ts'
 import { showProblem } from '../state/toast.ts'
 import { taskTexts } from '../texts/tasks.ts'
-import { Evaluations } from './audience.tsx'
+import { Evaluations } from './evaluations.tsx'
+import { PatchPreview } from './impact.tsx'
 
 const t = taskTexts.remove
 
@@ -26,6 +27,7 @@ export function DeleteFlags({ keys, onClose, onDone }: DeleteFlagsProps) {
       onClose={onClose}
       onGo={(reason) => void deleteFlags(keys, reason).then(onDone, showProblem)}
     >
+      <PatchPreview patches={Object.fromEntries(keys.map((key) => [key, null]))} />
       <Evaluations keys={keys} environment="" isGrave />
     </ReasonDialog>
   )

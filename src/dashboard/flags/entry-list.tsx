@@ -10,6 +10,7 @@ import type { Entries } from '../state/use-response.ts'
 import { taskTexts } from '../texts/tasks.ts'
 import { texts } from '../texts.ts'
 import { Entry, Moment, Who } from './entry.tsx'
+import { ImpactPreview } from './impact.tsx'
 
 const t = taskTexts.undo
 
@@ -106,7 +107,14 @@ function Batch({ entries, isCut }: BatchProps) {
           action={label}
           onClose={() => setAsked(false)}
           onGo={(reason) => void undoWrite({ version: first.version }, reason, t.done)}
-        />
+        >
+          <ImpactPreview
+            method="POST"
+            path="/undo"
+            query={{ namespace: undefined }}
+            body={{ version: first.version }}
+          />
+        </ReasonDialog>
       )}
     </li>
   )

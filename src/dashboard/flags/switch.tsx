@@ -11,6 +11,7 @@ import { draftIn } from '../state/drafts.ts'
 import { environmentsSwitched, flip, flipping } from '../state/flip.ts'
 import { declared, isProduction, may } from '../state/scope.ts'
 import { texts } from '../texts.ts'
+import { PatchPreview } from './impact.tsx'
 import { TurnOnDialog } from './turn-on-dialog.tsx'
 
 interface SwitchProps {
@@ -100,6 +101,8 @@ export function SwitchOffDialog() {
       isGrave
       onClose={close}
       onGo={(reason) => flip(flag, environment, false, { reason, hold: true })}
-    />
+    >
+      <PatchPreview patches={{ [flag.key]: { enabled: false } }} query={{ environment, hold: 'true' }} isBrief />
+    </ReasonDialog>
   )
 }

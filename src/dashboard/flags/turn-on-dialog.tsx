@@ -4,7 +4,8 @@ import { protections } from '../state/approvals.ts'
 import { flip } from '../state/flip.ts'
 import { isProduction } from '../state/scope.ts'
 import { texts } from '../texts.ts'
-import { Audience } from './audience.tsx'
+import { Evaluations } from './evaluations.tsx'
+import { PatchPreview } from './impact.tsx'
 import { Stops } from './stops.tsx'
 import { Unsaved } from './unsaved.tsx'
 
@@ -38,9 +39,8 @@ export function TurnOnDialog({ flag, environment, affected, onClose }: TurnOnDia
       onGo={(reason) => void flip(flag, environment, true, { reason })}
     >
       <Stops flag={flag} environment={environment} />
-      {(production.length > 0 ? production : affected).map((name) => (
-        <Audience flag={flag} environment={name} />
-      ))}
+      <PatchPreview patches={{ [flag.key]: { enabled: true } }} query={{ environment }} />
+      <Evaluations keys={[flag.key]} environment={production[0] ?? environment} />
       <Unsaved flags={[flag]} environments={affected} onOpen={onClose} />
     </ReasonDialog>
   )

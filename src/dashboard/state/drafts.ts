@@ -132,7 +132,7 @@ export async function saveDraft({ base, mine }: Draft, reason: string): Promise<
   const dependents = renamedIn({ base, mine })
   if (dependents.length > 0) {
     const all = [{ before: base, after: mine }, ...dependents]
-    const patches = Object.fromEntries(all.map(({ before, after }) => [before.key, createMergePatch(before, after)]))
+    const patches = listPatches({ base, mine })
     // Each flag must be as old as the newest version that the page has seen.
     const version = all
       .map(({ before }) => before.version)
@@ -147,6 +147,12 @@ export async function saveDraft({ base, mine }: Draft, reason: string): Promise<
   }
   const headers = { 'if-match': `"${base.version}"` }
   removeSaved(mine, await patchFlag(base.key, patch, { headers, query, onProposed, reviewed }))
+}
+
+/** Returns the merge patch of each flag that saving the draft changes. */
+export function listPatches({ base, mine }: Draft): Readonly<Record<string, object>> {
+  const all = [{ before: base, after: mine }, ...renamedIn({ base, mine })]
+  return Object.fromEntries(all.map(({ before, after }) => [before.key, createMergePatch(before, after) as object]))
 }
 
 /** Returns the flags that require a variation which the draft renames, before and after the new name. */

@@ -71,14 +71,11 @@ export const flagsTexts = {
     more: (count: number) => counted(count, 'earlier stop'),
   },
 
+  impact: { heading: 'Who is affected', checking: 'Checking who is affected…', settings: 'Changed settings' },
+
   switchOn: {
     heading: (key: string) => `Turn on ${key}?`,
     inherited: (from: string, production: string) => `The settings of ${from} also apply to ${production}.`,
-    of: (subjects: string) => `of ${subjects} in`,
-    get: 'get the variation',
-    and: 'and',
-    first: (count: number) =>
-      count === 1 ? '1 rule or target applies first.' : `${counted(count, 'rule')} and targets apply first.`,
     evaluations: (count: number) =>
       count === 0 ? 'No evaluations in the last 24 hours.' : `${counted(count, 'evaluation')} in the last 24 hours.`,
     partial: 'The counts are incomplete, so there may be more.',

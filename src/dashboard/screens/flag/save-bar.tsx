@@ -11,8 +11,19 @@ import { Icon } from '../../components/icon.tsx'
 import { EnvironmentBadge } from '../../components/reason-dialog.tsx'
 import { Boundary, ErrorMessage } from '../../components/states.tsx'
 import { DifferenceList } from '../../flags/difference-list.tsx'
+import { PatchPreview } from '../../flags/impact.tsx'
 import { needsApproval } from '../../state/approvals.ts'
-import { type Draft, draft, renamedIn, saveDraft, setDraft, setPart, stateIn, verdict } from '../../state/drafts.ts'
+import {
+  type Draft,
+  draft,
+  listPatches,
+  renamedIn,
+  saveDraft,
+  setDraft,
+  setPart,
+  stateIn,
+  verdict,
+} from '../../state/drafts.ts'
 import { flipping } from '../../state/flip.ts'
 import { environment, environments, flags, isProduction } from '../../state/scope.ts'
 import { showWritten } from '../../state/undo.ts'
@@ -67,6 +78,7 @@ function Bar({ draft }: { readonly draft: Draft }) {
         void save()
       }}
     >
+      {affected.length > 0 && <PatchPreview patches={listPatches(draft)} isBrief />}
       {isOpen && <Review draft={draft} />}
       {problem && !needsMerge && <ErrorMessage problem={problem} />}
       <Summary draft={draft} isOpen={isOpen} onToggle={() => setOpen(!isOpen)} />

@@ -8,8 +8,9 @@ import { SelectField, TextField } from '../../components/fields.tsx'
 import { ReasonDialog } from '../../components/reason-dialog.tsx'
 import { type Selection, SelectionBar } from '../../components/selection.tsx'
 import { Suggestions } from '../../components/suggestions.tsx'
-import { Evaluations } from '../../flags/audience.tsx'
 import { DeleteFlags } from '../../flags/delete-flags.tsx'
+import { Evaluations } from '../../flags/evaluations.tsx'
+import { PatchPreview } from '../../flags/impact.tsx'
 import { inheritedText } from '../../flags/turn-on-dialog.tsx'
 import { Unsaved } from '../../flags/unsaved.tsx'
 import { needsApproval } from '../../state/approvals.ts'
@@ -88,10 +89,10 @@ function ChangeDialog({ action, keys, onClose }: ChangeDialogProps) {
       : action === 'copy'
         ? withSettings(flag, from, target)
         : withPart(flag, pathIn(from, 'enabled'), action === 'on')
+  const patches = Object.fromEntries(chosen.map((flag) => [flag.key, patchOf(action, flag, value)]))
+  const place = { environment: target, ...(action === 'copy' && { from }) }
   async function change(reason: string): Promise<void> {
-    const patches = Object.fromEntries(chosen.map((flag) => [flag.key, patchOf(action, flag, value)]))
     try {
-      const place = { environment: target, ...(action === 'copy' && { from }) }
       const basedOn = action === 'addTag' ? chosen : []
       await changeFlags(patches, { ...place, basedOn, reason, done: t.done(label, keys.length) })
     } catch (error) {
@@ -110,6 +111,7 @@ function ChangeDialog({ action, keys, onClose }: ChangeDialogProps) {
       onGo={(reason) => void change(reason)}
     >
       {action === 'copy' && <SelectField label={t.to} value={value} options={others} onChoose={setValue} />}
+      {target !== undefined && <PatchPreview patches={patches} query={place} />}
       {target !== undefined && <Evaluations keys={keys} environment={target} />}
       {target !== undefined && <Unsaved flags={chosen} environments={[from, target]} onOpen={onClose} />}
       {(action === 'addTag' || action === 'setOwner') && (

@@ -8,6 +8,7 @@ import type { Weight } from '../../api/types.ts'
 import { Button } from '../../components/button.tsx'
 import { now } from '../../components/format.ts'
 import { ReasonDialog } from '../../components/reason-dialog.tsx'
+import { PatchPreview } from '../../flags/impact.tsx'
 import { inheritedText } from '../../flags/turn-on-dialog.tsx'
 import { protections } from '../../state/approvals.ts'
 import { environmentsServed } from '../../state/flip.ts'
@@ -58,7 +59,9 @@ export function Steps({ running }: { readonly running: Running }) {
           isProposed={affected.some((one) => protections.value.has(one))}
           onClose={() => setHastening(false)}
           onGo={(reason) => void hold(nextStepPatch(rollout, now.value), next.weights, reason)}
-        />
+        >
+          <PatchPreview patches={{ [flag.key]: patchIn(name, nextStepPatch(rollout, now.value)) }} />
+        </ReasonDialog>
       )}
     </span>
   )

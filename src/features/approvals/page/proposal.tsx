@@ -1,7 +1,6 @@
 import { useEffect, useState } from 'preact/hooks'
 import { useRoute } from 'preact-iso/router'
 import { scheduleLines } from '../../../authoring/description/schedule-lines.ts'
-import { environmentsAffected } from '../../../authoring/edits/affected.ts'
 import { clusterNow } from '../../../base/cluster-clock.ts'
 import { ask, type Options, Problem } from '../../../dashboard/api/client.ts'
 import type { Flag, Proposal } from '../../../dashboard/api/types.ts'
@@ -12,8 +11,8 @@ import { now, weekdayTime } from '../../../dashboard/components/format.ts'
 import { Card } from '../../../dashboard/components/layout.tsx'
 import { ErrorMessage, Skeleton } from '../../../dashboard/components/states.tsx'
 import { Ago } from '../../../dashboard/components/time.tsx'
-import { Audience, StillUsed } from '../../../dashboard/flags/audience.tsx'
 import { DifferenceList } from '../../../dashboard/flags/difference-list.tsx'
+import { ImpactList } from '../../../dashboard/flags/impact.tsx'
 import { PlanList } from '../../../dashboard/flags/plan-list.tsx'
 import { PlannedChange, type Planned as PlannedOne } from '../../../dashboard/flags/planned-change.tsx'
 import { Stops } from '../../../dashboard/flags/stops.tsx'
@@ -21,13 +20,11 @@ import { proposalsPath } from '../../../dashboard/screens/paths.ts'
 import { chooseNamespace } from '../../../dashboard/state/connection.ts'
 import { mesh } from '../../../dashboard/state/mesh.ts'
 import { flags, namespace } from '../../../dashboard/state/scope.ts'
-import { usersOf } from '../../../dashboard/state/segment-users.ts'
 import { show } from '../../../dashboard/state/toast.ts'
 import { undoWrite } from '../../../dashboard/state/undo.ts'
 import { useMoveOn } from '../../../dashboard/state/use-navigation.ts'
 import { useResponse } from '../../../dashboard/state/use-response.ts'
 import { texts } from '../../../dashboard/texts.ts'
-import { settingsIn } from '../../../evaluation/model/effective-settings.ts'
 import { addedStepsMs, addsSteps, changedFlags } from '../model/changed-flags.ts'
 import { ClosedProposal } from './closed.tsx'
 import { Decision } from './decision.tsx'
@@ -40,7 +37,7 @@ export function ProposalScreen() {
   const { id = '' } = useRoute().params
   const moveOn = useMoveOn()
   const path = `/proposals/${encodeURIComponent(id)}`
-  const { body: proposal, problem, again } = useResponse<Proposal>(path, {}, mesh.value?.ruleset.root)
+  const { body: proposal, problem, again } = useResponse<Proposal>(path, { impact: 'true' }, mesh.value?.ruleset.root)
   const [rejection, setRejection] = useState<Error>()
   const home = proposal?.changes[0]?.namespace
   // The header must name the namespace that an approval changes.
@@ -80,23 +77,31 @@ export function ProposalScreen() {
       {proposal && (
         <div class="two">
           <div class="stack">
+            {proposal.impact && (
+              <Card heading={texts.impact.heading}>
+                <div class="body">
+                  <ImpactList impact={proposal.impact} />
+                </div>
+              </Card>
+            )}
             <Planned proposal={proposal} />
             {proposal.warnings?.map((warning) => (
               <p key={warning.message} class="note">
                 {issueWords(warning)}
               </p>
             ))}
-            <ul class="card planned">
-              {proposal.changes.map((change) => (
-                <PlannedChange key={`${change.kind} ${change.namespace} ${change.key}`} change={change}>
-                  {change.change === 'created' && (
-                    <DifferenceList differences={differences(null, change.after ?? null)} />
-                  )}
-                  {proposal.state === 'outdated' && <ChangedSince change={change} />}
-                  <Effect change={change} environments={proposal.environments} />
-                </PlannedChange>
-              ))}
-            </ul>
+            <Card heading={texts.impact.settings}>
+              <ul class="planned">
+                {proposal.changes.map((change) => (
+                  <PlannedChange key={`${change.kind} ${change.namespace} ${change.key}`} change={change}>
+                    {change.change === 'created' && (
+                      <DifferenceList differences={differences(null, change.after ?? null)} />
+                    )}
+                    {proposal.state === 'outdated' && <ChangedSince change={change} />}
+                  </PlannedChange>
+                ))}
+              </ul>
+            </Card>
           </div>
           <Decision
             key={id}
@@ -193,34 +198,6 @@ function Summary({ proposal: { state, author, reason, createdAt } }: { readonly 
         )}
         , <Ago at={createdAt} />
       </span>
-    </>
-  )
-}
-
-/**
- * Shows the affected users in each protected environment where the flag is on after the change, or the flags that use a
- * segment. For a deleted flag, it shows the evaluations that it affects.
- */
-function Effect({ change, environments }: { readonly change: PlannedOne } & Pick<Proposal, 'environments'>) {
-  if (change.kind === 'segment' && change.namespace === namespace.value)
-    return (
-      <p class="quiet">
-        {texts.segments.usedBy} <bdi>{usersOf(change.key).join(', ') || texts.none}</bdi>
-      </p>
-    )
-  if (change.kind !== 'flag') return null
-  const before = change.before as Flag | undefined
-  const after = change.after as Flag | undefined
-  const names = environments.filter(({ namespace }) => namespace === change.namespace).map((one) => one.environment)
-  if (!after) return <>{before && names.map((name) => <StillUsed flag={before} environment={name} />)}</>
-  const affected = before ? environmentsAffected(before, after, names) : names
-  return (
-    <>
-      {affected
-        .filter((name) => settingsIn(after, name).enabled)
-        .map((name) => (
-          <Audience flag={after} environment={name} />
-        ))}
     </>
   )
 }

@@ -1,6 +1,7 @@
 import { useState } from 'preact/hooks'
 import { ask, type RejectedWrite, rejectedWrite } from '../../../dashboard/api/client.ts'
 import { ReasonDialog } from '../../../dashboard/components/reason-dialog.tsx'
+import { ImpactPreview } from '../../../dashboard/flags/impact.tsx'
 import { may } from '../../../dashboard/state/scope.ts'
 import { show, showProblem } from '../../../dashboard/state/toast.ts'
 import { showProposed } from '../../../dashboard/state/writes.ts'
@@ -38,6 +39,7 @@ function Propose({ refused }: { readonly refused: RejectedWrite }) {
       }}
       onGo={(reason) => void repeat(reason)}
     >
+      {!refused.path.startsWith('/environments') && <ImpactPreview path={refused.path} {...refused.options} />}
       {may('admin') && (
         <label class="check">
           <input

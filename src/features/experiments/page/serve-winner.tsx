@@ -2,6 +2,7 @@ import { useState } from 'preact/hooks'
 import type { Flag } from '../../../dashboard/api/types.ts'
 import { Button } from '../../../dashboard/components/button.tsx'
 import { ReasonDialog } from '../../../dashboard/components/reason-dialog.tsx'
+import { PatchPreview } from '../../../dashboard/flags/impact.tsx'
 import { inheritedText } from '../../../dashboard/flags/turn-on-dialog.tsx'
 import { protections } from '../../../dashboard/state/approvals.ts'
 import { environmentsServed } from '../../../dashboard/state/flip.ts'
@@ -26,8 +27,8 @@ export function ServeWinner({ flag, variation, isEarly }: ServeWinnerProps) {
   const name = environment.value
   const affected = environmentsServed(flag, name, { variation })
   const production = affected.filter(isProduction)
+  const patch = { ...patchIn(name, { fallthrough: { variation } }), ...(isEnding && { experiment: null }) }
   async function serve(reason: string): Promise<void> {
-    const patch = { ...patchIn(name, { fallthrough: { variation } }), ...(isEnding && { experiment: null }) }
     try {
       await patchFlag(flag.key, patch, { query: { reason }, headers: { 'if-match': `"${flag.version}"` } })
       showWritten(t.served(variation, name))
@@ -51,6 +52,7 @@ export function ServeWinner({ flag, variation, isEarly }: ServeWinnerProps) {
           onClose={() => setAsked(false)}
           onGo={(reason) => void serve(reason)}
         >
+          <PatchPreview patches={{ [flag.key]: patch }} />
           <label class="check">
             <input type="checkbox" checked={isEnding} onChange={() => setEnding(!isEnding)} />
             {t.end}

@@ -1,4 +1,4 @@
-import { useState } from 'preact/hooks'
+import { useMemo, useState } from 'preact/hooks'
 import { intervalText } from '../../../authoring/description/wait-text.ts'
 import { environmentsAffected } from '../../../authoring/edits/affected.ts'
 import { releaseState } from '../../../authoring/releases/states.ts'
@@ -9,6 +9,7 @@ import { SelectField, TextField } from '../../../dashboard/components/fields.tsx
 import { now, weekdayTime } from '../../../dashboard/components/format.ts'
 import { ReasonDialog } from '../../../dashboard/components/reason-dialog.tsx'
 import { NotLoaded } from '../../../dashboard/components/states.tsx'
+import { PatchPreview } from '../../../dashboard/flags/impact.tsx'
 import { PlanList } from '../../../dashboard/flags/plan-list.tsx'
 import { Stops } from '../../../dashboard/flags/stops.tsx'
 import { inheritedText } from '../../../dashboard/flags/turn-on-dialog.tsx'
@@ -103,6 +104,8 @@ function ReleaseDialog({ flag, environment, onClose }: ReleaseProps & { readonly
   const affected = isValid ? environmentsAffected(flag, plan.flag, environments.value) : [environment]
   const production = affected.filter(isProduction)
   const isProposed = isValid && needsApproval(flag, plan.flag)
+  // The plan's dates move with the clock, which is no reason for another preview.
+  const previewed = useMemo(() => isValid && plan.patch, [flag, steps, variation, everyMs, minUsers, isValid])
 
   async function start(reason: string): Promise<void> {
     // The first step keeps its whole interval, however long the dialog was open.
@@ -155,6 +158,7 @@ function ReleaseDialog({ flag, environment, onClose }: ReleaseProps & { readonly
       />
       <NotLoaded what="steps" problem={unlessForbidden(problem)} />
       <GuardFields guard={guard} environment={environment} isOptional onChange={setGuard} />
+      {previewed && <PatchPreview patches={{ [flag.key]: previewed }} isBrief />}
       {isValid ? (
         <PlanList label={t.plan} lines={planLines(plan.flag, environment, now.value, weekdayTime)} />
       ) : (
