@@ -8,18 +8,19 @@ import java.util.Map;
 
 /** Evaluates in process with flagd's provider for Java, and prints each new result. Arguments: flagd, host, port. */
 class InProcess {
-  public static void main(String[] arguments) throws InterruptedException {
-    var options = FlagdOptions.builder().host(arguments[1]).port(Integer.parseInt(arguments[2]));
-    // The default deadline of 0.5 s is too short for a busy machine.
-    options.resolverType(Config.Resolver.IN_PROCESS).deadline(30_000);
-    OpenFeatureAPI.getInstance().setProviderAndWait(new FlagdProvider(options.build()));
-    var client = OpenFeatureAPI.getInstance().getClient();
-    var pro = new ImmutableContext("user-7", Map.of("plan", new Value("pro")));
-    var free = new ImmutableContext("user-8");
-    for (String last = ""; ; Thread.sleep(10)) {
-      String values = client.getStringValue("color", "none", pro) + " " + client.getStringValue("color", "none", free);
-      if (!values.equals(last)) System.out.println(values);
-      last = values;
+    public static void main(String[] arguments) throws InterruptedException {
+        var options = FlagdOptions.builder().host(arguments[1]).port(Integer.parseInt(arguments[2]));
+        // The default deadline of 0.5 s is too short for a busy machine.
+        options.resolverType(Config.Resolver.IN_PROCESS).deadline(30_000);
+        OpenFeatureAPI.getInstance().setProviderAndWait(new FlagdProvider(options.build()));
+        var client = OpenFeatureAPI.getInstance().getClient();
+        var pro = new ImmutableContext("user-7", Map.of("plan", new Value("pro")));
+        var free = new ImmutableContext("user-8");
+        for (String last = ""; ; Thread.sleep(10)) {
+            String values =
+                    client.getStringValue("color", "none", pro) + " " + client.getStringValue("color", "none", free);
+            if (!values.equals(last)) System.out.println(values);
+            last = values;
+        }
     }
-  }
 }

@@ -32,7 +32,9 @@ def start(port):
     from openfeature.evaluation_context import EvaluationContext
 
     begun = time.monotonic()
-    provider = FlagdProvider(host="127.0.0.1", port=port, resolver_type=ResolverType.IN_PROCESS, deadline_ms=DEADLINE_MS)
+    provider = FlagdProvider(
+        host="127.0.0.1", port=port, resolver_type=ResolverType.IN_PROCESS, deadline_ms=DEADLINE_MS
+    )
     api.set_provider_and_wait(provider)
     print(f"Ready with 10,000 flags after {time.monotonic() - begun:.2f} s", flush=True)
     user = EvaluationContext("user-7", {"country": ["CH", "AT"], "plan": "pro"})

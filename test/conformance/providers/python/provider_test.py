@@ -1,4 +1,4 @@
-"""The published provider for Python, unchanged, against a node: python provider_test.py URL_OF_A_NODE URL_OF_NOBODY KEY."""
+"""The published Python provider against a node: python provider_test.py URL_OF_A_NODE URL_OF_NOBODY KEY."""
 
 import sys
 import unittest
@@ -32,13 +32,18 @@ class Provider(unittest.TestCase):
         self.assertEqual(details.value, "mine")
 
     def test_errors_give_the_default_and_say_why(self):
-        for flag, context, code in [("none/such", user, "FLAG_NOT_FOUND"), ("split", EvaluationContext(), "TARGETING_KEY_MISSING")]:
+        for flag, context, code in [
+            ("none/such", user, "FLAG_NOT_FOUND"),
+            ("split", EvaluationContext(), "TARGETING_KEY_MISSING"),
+        ]:
             details = client().get_boolean_details(flag, True, context)
             self.assertEqual((details.value, details.error_code), (True, code))
 
     def test_a_busy_program_gets_every_answer(self):
         flags = client()
-        answers = [flags.get_boolean_value("team/checkout", False, EvaluationContext(f"user-{i}")) for i in range(2_000)]
+        answers = [
+            flags.get_boolean_value("team/checkout", False, EvaluationContext(f"user-{i}")) for i in range(2_000)
+        ]
         self.assertEqual(answers.count(True), 2_000)
 
     def test_a_wrong_key_and_a_dead_node_give_the_default(self):

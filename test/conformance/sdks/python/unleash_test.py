@@ -4,10 +4,11 @@ import json
 import logging
 import sys
 import tempfile
+from pathlib import Path
 
 from UnleashClient import UnleashClient
 
-node, cases = sys.argv[1], json.load(open(sys.argv[2], encoding="utf-8"))
+node, cases = sys.argv[1], json.loads(Path(sys.argv[2]).read_bytes())
 logging.getLogger("UnleashClient").setLevel(logging.ERROR)
 # With the 279 cases, more than 2,000 evaluations.
 rounds = 8
