@@ -41,7 +41,7 @@ jobs:
       - run: npm test
       - run: npm run test:nodes
 
-  # `.ci/run` has the rehearsal behind nginx.
+  # `.ci/run --all` has the rehearsal behind nginx.
   proxies:
     strategy:
       fail-fast: false

@@ -2,5 +2,6 @@
 # Sends overload and malformed input to real nodes.
 . "$(dirname "${BASH_SOURCE[0]}")/step.sh"
 
-if can_install; then install_packages libfaketime e2fsprogs; fi
+short_form raw-http
+if ! is_short && can_install; then install_packages libfaketime e2fsprogs; fi
 test_folder attacks

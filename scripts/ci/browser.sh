@@ -3,4 +3,5 @@
 . "$(dirname "${BASH_SOURCE[0]}")/step.sh"
 
 install_browser
+short_form journeys
 test_folder browser

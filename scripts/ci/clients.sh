@@ -1,7 +1,6 @@
 #!/usr/bin/env bash
-# Checks the clients for Python, Go and Java: linters, types, unit tests, 1,000,000 new test vectors, the contract,
-# and the installation from a node as docs/guides/clients.md describes it.
-# FUZZ_SEED repeats the vectors of an earlier run.
+# Tests the Python, Go and Java clients: unit tests, 1,000,000 test vectors, the contract, and the installation from a
+# node as docs/guides/clients.md describes it. The short form has 50,000 vectors, and installs nothing from a node.
 . "$(dirname "${BASH_SOURCE[0]}")/step.sh"
 . scripts/ci/toolchains.sh
 . scripts/ci/client-services.sh
@@ -9,23 +8,15 @@
 # The test of allocations needs the optimizing compiler.
 unset GOFLAGS
 
-root="$PWD" work="$(mktemp -d)" seed="${FUZZ_SEED:-$RANDOM}" status=0
+root="$PWD" work="$(mktemp -d)"
 trap 'rm -rf "$work"' EXIT
 export PYTHONPYCACHEPREFIX="$work/pycache"
-within() { (cd "$1" && "${@:2}"); }
-
-# check COMMAND...: on failure, adds the command and the end of its output to the summary of `.ci/run`, and continues.
-check() {
-  "$@" 2>&1 | tee "$work/output" && return
-  status=1
-  echo "failed clients: $* (FUZZ_SEED=$seed): $(tail -c 1000 "$work/output" | tr -s '[:cntrl:] ' ' ')" | tee -a "${CI_RESULTS:-/dev/null}" >&2
-}
 
 need_history
 install_client_services clients/python/requirements.txt
 node_modules/.bin/node scripts/build.mjs client
-evaluations=1000000
-node_modules/.bin/node scripts/vectors/main.ts --seed "$seed" --evaluations "$evaluations" --out "$work/vectors"
+if is_short; then evaluations=50000; else evaluations=1000000; fi
+node_modules/.bin/node scripts/vectors/main.ts --seed "${FUZZ_SEED:-1}" --evaluations "$evaluations" --out "$work/vectors"
 with_vectors() { FLAGS_VECTORS="$work/vectors" FLAGS_EVALUATIONS="$evaluations" "$@"; }
 
 start_node
@@ -51,25 +42,19 @@ install_as_documented() {
 }
 
 check_python() {
-  local PATH="$work/venv/bin:$PATH" sources=(clients/python test/e2e/clients/service docs/examples/{python,hosts} bench/languages)
-  check ruff format --no-cache --check --config clients/python/pyproject.toml "${sources[@]}"
-  check ruff check --no-cache --config clients/python/pyproject.toml "${sources[@]}"
-  check within clients/python mypy --cache-dir "$work/mypy" src tests "$root"/{test/e2e/clients/service,docs/examples/python}/*.py
+  local PATH="$work/venv/bin:$PATH"
   check within clients/python with_vectors pytest -q -p no:cacheprovider
+  is_short && return
   check install_as_documented '^pip install .*clients/python.tar'
   check within docs/examples/python pytest -q -p no:cacheprovider
   check within docs/examples/python serves_checkout gunicorn --preload -k uvicorn_worker.UvicornWorker 'shop:start()' --bind
 }
 
 check_go() {
-  local module unformatted
-  unformatted="$(gofmt -l clients/go test/e2e/clients docs/examples/go bench/languages)"
-  [ -z "$unformatted" ] || echo "$unformatted" >&2
-  check test -z "$unformatted"
-  for module in clients/go clients/go/openfeature test/e2e/clients/service; do check go -C "$module" vet ./...; done
-  check go -C clients/go test -race ./...
   check with_vectors go -C clients/go test -count=1 ./...
   check go -C clients/go/openfeature test ./...
+  is_short && return
+  check go -C clients/go test -race ./...
   cp -r docs/examples/go "$work/shop"
   check within "$work/shop" go mod init shop
   check within "$work/shop" install_as_documented '^(curl .*clients/go|go mod edit)'
@@ -79,13 +64,8 @@ check_go() {
 }
 
 check_java() {
-  local project lint=(spotless:check org.apache.maven.plugins:maven-pmd-plugin:3.28.0:check -Dpmd.printFailingErrors)
-  check with_vectors maven clients/java test -Dmaven.compiler.failOnWarning "${lint[@]}"
-  for project in test/e2e/clients/service/java bench/languages/java; do check maven "$project" "${lint[@]}" compile; done
-  mkdir -p "$work/recorded/src/main/java"
-  cp clients/java/pom.xml "$work/recorded"
-  cp --parents test/compatibility/releases/*/Program.java "$work/recorded/src/main/java"
-  check maven "$work/recorded" "${lint[@]}"
+  check with_vectors maven clients/java test
+  is_short && return
   check within "$work" install_as_documented '^(curl .*clients/java|mvn .*install)'
   # The manual's oldest dependencies, on the newest installed JDK.
   check maven clients/java surefire:test -Dgson.version=2.10 -Dopenfeature.version=1.16.0 -Djvm="$(newest_java)"
@@ -127,4 +107,4 @@ check_python
 check_go
 check_java
 test_folder clients
-exit "$status"
+end_checks

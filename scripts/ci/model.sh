@@ -7,7 +7,7 @@ install_packages spin gcc libc6-dev
 work="$(mktemp -d)"
 trap 'rm -rf "$work"' EXIT
 cp test/simulator/model/*.pml "$work"
-cd "$work"
+cd "$work" || exit
 
 # check TITLE ERRORS OPTION…: fails if Spin finds another number of errors.
 check() {

@@ -4,5 +4,6 @@
 
 need_namespaces
 install_packages iproute2 nftables vde-switch vde-wirefilter
-for proxy in nginx haproxy; do have "$proxy" || install_packages "$proxy"; done
-npm run test:netns
+is_short || for proxy in nginx haproxy; do have "$proxy" || install_packages "$proxy"; done
+short_form discovery
+PATH="$PWD/node_modules/.bin:$PATH" test_folder netns

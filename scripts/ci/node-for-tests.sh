@@ -1,3 +1,4 @@
+# shellcheck shell=bash
 # Functions for other scripts. start_node [OPTION…] starts a node without a data directory and sets `url`. stop_node
 # stops it. flags_mesh runs the command line.
 

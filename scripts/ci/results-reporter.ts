@@ -1,7 +1,8 @@
 import { appendFileSync } from 'node:fs'
 import type { Reporter } from 'vitest/node'
+import { isLeftOut } from './heavy-reporter.ts'
 
-/** Adds a line for each test to the file from which `.ci/run` writes its summary. */
+/** Adds a line for each test, and each file's duration, to the file from which `.ci/run` writes its summary. */
 export function resultsReporter(file: string): Reporter {
   function append(state: string, ...parts: readonly (string | undefined)[]): void {
     const text = parts.filter(Boolean).join(': ')
@@ -15,7 +16,11 @@ export function resultsReporter(file: string): Reporter {
       const reason = result.state === 'skipped' ? result.note : error?.message
       // Vitest truncates long values in its messages.
       const actual = reason?.includes('…') ? error?.actual : undefined
-      append(result.state, test.module.relativeModuleId, test.fullName, reason, actual)
+      append(isLeftOut(test) ? 'heavy' : result.state, test.module.relativeModuleId, test.fullName, reason, actual)
+    },
+    onTestModuleEnd(module) {
+      const { collectDuration, duration } = module.diagnostic()
+      append('took', `${Math.round((collectDuration + duration) / 1_000)} ${module.relativeModuleId}`)
     },
     onTestRunEnd(modules, unhandledErrors) {
       for (const module of modules)

@@ -19,7 +19,7 @@ admin_key="$(flags_mesh keygen api)"
 run() (
   start_node || exit
   trap stop_node EXIT
-  cd "$work"
+  cd "$work" || exit
   venv/bin/schemathesis --config-file "$OLDPWD/$here/schemathesis.toml" run "$url/openapi.json" --max-time "$seconds" \
     --exclude-path-regex stream --seed "${FLAGS_SCHEMATHESIS_SEED:-1}" --request-timeout 10 --no-color --output-truncate false "$@"
 )

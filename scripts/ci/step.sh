@@ -1,3 +1,4 @@
+# shellcheck shell=bash
 # The beginning of each step of `.ci/run`. A step fails at its first failed command, which includes installations and
 # builds. It is skipped only if the machine lacks an ability.
 set -euo pipefail
@@ -42,5 +43,35 @@ install_browser() {
   if ! have chromium || grep -qsx ID=debian /etc/os-release; then install_packages chromium-headless-shell; fi
 }
 
+within() { (cd "$1" && "${@:2}"); }
+
+# check COMMAND...: on failure, adds the command and the end of its output to the summary of `.ci/run`, and continues.
+# `end_checks` then fails the step.
+failed_checks=0
+check() {
+  local output command="$*"
+  output="$(mktemp)"
+  if ! "$@" 2>&1 | tee "$output"; then
+    failed_checks=$((failed_checks + 1))
+    echo "failed $(basename "$0" .sh): ${command:0:200}: $(tail -c 1000 "$output" | tr -s '[:cntrl:] ' ' ')" |
+      tee -a "${CI_RESULTS:-/dev/null}" >&2
+  fi
+  rm "$output"
+}
+end_checks() { [ "$failed_checks" -eq 0 ]; }
+
+# True in a plain `.ci/run`, which runs the short form of each step.
+is_short() { [ -n "${CI_SHORT:-}" ]; }
+
+# short_form FILE...: limits `test_folder` to these files in the short form, such as `journeys` for journeys.test.ts.
+test_files=('')
+short_form() { if is_short; then test_files=("${@/%/.test.ts}"); fi; }
+
 # test_folder NAME [OPTION...]: runs the tests of a folder of test/e2e.
-test_folder() { node_modules/.bin/node node_modules/vitest/vitest.mjs run --project e2e "test/e2e/$1/" "${@:2}"; }
+test_folder() {
+  local project=e2e paths=("${test_files[@]/#/test/e2e/$1/}")
+  [ "$1" != netns ] || project=netns
+  # Vitest would ignore a file that has been renamed.
+  ls -d "${paths[@]}" >/dev/null
+  node_modules/.bin/node node_modules/vitest/vitest.mjs run --project "$project" "${paths[@]}" "${@:2}"
+}

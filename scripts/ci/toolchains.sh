@@ -1,3 +1,4 @@
+# shellcheck shell=bash
 # Functions for scripts that install programs in other languages. They need a temporary folder in $work.
 
 # Go builds take less processor time without debug information, optimization and early garbage collection.

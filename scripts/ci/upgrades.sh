@@ -4,6 +4,12 @@
 . scripts/ci/toolchains.sh
 
 need_history
+short_form comparison rolling-upgrade earlier-clients
+if is_short; then
+  test_folder upgrades
+  exit
+fi
+
 need_programs python3 go
 need_java
 work="$(mktemp -d)"

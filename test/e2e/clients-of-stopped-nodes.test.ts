@@ -1,3 +1,4 @@
+// @module-tag heavy
 import { expect, test } from 'vitest'
 import { freeUdpPort } from '../../scripts/cluster/free-ports.ts'
 import { connect } from '../sdk/testbed.ts'

@@ -1,3 +1,4 @@
+// @module-tag heavy
 import { expect, test } from 'vitest'
 import { SqliteStore } from '../../src/storage/sqlite-store.ts'
 import { reworded, textOf } from '../catalog/audit-log/reworded.ts'

@@ -1,3 +1,4 @@
+// @module-tag heavy
 import { cpSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import { ask, convergence, meshOf, metric } from '../support/cluster/api.ts'

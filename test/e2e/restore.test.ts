@@ -12,6 +12,7 @@ import type { Rollout } from '../../src/evaluation/model/model.ts'
 import { ask, convergence, flagKeysOf, meshOf } from '../support/cluster/api.ts'
 import { makeDirectory, type NodeProcess, runMain, startNode, uniqueCluster } from '../support/cluster/node-process.ts'
 import { shiftClock } from '../support/cluster/release-clock.ts'
+import { heavy } from '../support/heavy.ts'
 
 const options = ['--multicast', 'off', '--hooks-private']
 const start = (cluster = uniqueCluster(), args: readonly string[] = [], dataDir = makeDirectory()) =>
@@ -64,7 +65,7 @@ test('a restore reaches all nodes, and can be repeated until a returning node br
   expect(await run(second, 'restore-backup', file)).toMatchObject(failure('later changes'))
 })
 
-test('--wait gives clients time to reconnect after a restore', async () => {
+test('--wait gives clients time to reconnect after a restore', heavy, async () => {
   const [{ file }, node] = await Promise.all([backUp(), start()])
   expect(await run(node, 'import', file)).toMatchObject(failure('use flags-mesh restore-backup'))
   await run(node, 'restore-backup', file)
@@ -127,7 +128,7 @@ test('--restore stays out of a live cluster, but survives restarts and shared se
   expect(await flagKeysOf(await start(cluster, restore, dataDir))).toEqual(new Set(['f0', 'later']))
 })
 
-test('--restore stays out of a cluster that once recovered from the same file', async () => {
+test('--restore stays out of a cluster that once recovered from the same file', heavy, async () => {
   const [{ file }, cluster] = [await backUp(), uniqueCluster()]
   const production = await start(cluster)
   await run(production, 'restore-backup', file)
@@ -139,6 +140,7 @@ test('--restore stays out of a cluster that once recovered from the same file', 
 
 test.each(['has crashed', 'was replaced'])(
   'a drill stays apart from a production node that %s, until --rejoin',
+  heavy,
   async (history) => {
     const { cluster, original, file, ...stored } = await backUp(2)
     const dataDir = makeDirectory()
@@ -215,7 +217,7 @@ test('a survivor whose peer is lost brings its changes, and serves', async () =>
   await expect.poll(() => ask(returned, 'GET', '/health/ready')).toMatchObject({ status: 200 })
 })
 
-test('after a second disaster, a former member returns, but an old drill does not', async () => {
+test('after a second disaster, a former member returns, but an old drill does not', heavy, async () => {
   const { cluster, original, file } = await backUp(2)
   const [drillDir, memberDir] = [makeDirectory(), makeDirectory()]
   const drill = await start(cluster, ['--restore', file], drillDir)
@@ -253,7 +255,7 @@ test("--clone refuses the original's name", async () => {
   expect(await run(await start(cluster), 'restore-backup', file, '--clone')).toMatchObject(failure('its own name'))
 })
 
-test('a restore waits until an unreachable member is forgotten', async () => {
+test('a restore waits until an unreachable member is forgotten', heavy, async () => {
   const [{ file }, [first, second]] = await Promise.all([backUp(), startPair()])
   await second.end('SIGKILL')
   await expect.poll(async () => (await meshOf(first)).members.map(({ state }) => state)).toContain('dead')
@@ -263,7 +265,7 @@ test('a restore waits until an unreachable member is forgotten', async () => {
   expect(await run(first, 'restore-backup', file)).toMatchObject({ code: 0 })
 })
 
-test('a restored cluster calls its webhooks only for new changes, and a clone has none', async () => {
+test('a restored cluster calls its webhooks only for new changes, and a clone has none', heavy, async () => {
   const keys: string[] = []
   const receiver = createServer(async (message, response) => {
     keys.push(JSON.parse(await text(message)).data.key)
@@ -284,7 +286,7 @@ test('a restored cluster calls its webhooks only for new changes, and a clone ha
   await expect.poll(() => keys).toEqual(['f0', 'later'])
 })
 
-test('a backup survives empty nodes, and later backups to a hard link', async () => {
+test('a backup survives empty nodes, and later backups to a hard link', heavy, async () => {
   const { original, file } = await backUp()
   const content = readFileSync(file)
   const empty = await start()

@@ -1,3 +1,4 @@
+// @module-tag heavy
 import { setTimeout as delay } from 'node:timers/promises'
 import { afterAll, expect, onTestFinished, test } from 'vitest'
 import { flagBytesMax, registerValueBytesMax } from '../../src/base/limits.ts'

@@ -1,3 +1,4 @@
+// @module-tag heavy
 import { expect, test } from 'vitest'
 import { makeDirectory, type NodeProcess, startNode, uniqueCluster } from '../support/cluster/node-process.ts'
 

@@ -1,3 +1,4 @@
+// @module-tag heavy
 import { expect, test } from 'vitest'
 import { seen, untilAllSee } from '../support/cluster/loopback-network.ts'
 import { untilTrue } from '../support/cluster/until.ts'

@@ -1,3 +1,4 @@
+// @module-tag heavy
 import { expect, test } from 'vitest'
 import { AcknowledgedWrites } from './acknowledged-writes.ts'
 import { leaveAndLoseDisk } from './machine-faults.ts'

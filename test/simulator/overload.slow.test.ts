@@ -1,3 +1,4 @@
+// @module-tag heavy
 import { expect, test } from 'vitest'
 import { trafficShares } from '../../src/mesh/membership/traffic-budget.ts'
 import { runOverload, timeToAgree } from './overload.ts'

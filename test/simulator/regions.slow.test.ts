@@ -1,3 +1,4 @@
+// @module-tag heavy
 import { expect, test } from 'vitest'
 import { hopsBetweenRegions, longLinkJitter, measureRegions, regionOf } from './regions.ts'
 import { type SwimMachine, SwimSimulation } from './swim-simulation.ts'

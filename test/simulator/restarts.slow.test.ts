@@ -1,3 +1,4 @@
+// @module-tag heavy
 import { expect, test } from 'vitest'
 import { FlagsError } from '../../src/base/errors.ts'
 import { below } from '../../src/base/random.ts'

@@ -1,2 +1,2 @@
-/** Options for a test that takes over a quarter of a second of CPU time. CI runs it, but a plain `npm test` does not. */
+/** Options for a test that takes much longer than others of its kind. test/README.md says which runs skip it. */
 export const heavy = { tags: ['heavy'] }

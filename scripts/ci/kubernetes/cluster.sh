@@ -1,6 +1,8 @@
+# shellcheck shell=bash
 # Starts a Kubernetes cluster of one machine. The caller runs in network, mount and process namespaces of its own, so
 # all processes and mounts end with it. Needs a temporary folder in $work with the programs in kubernetes/bin, and the
 # name of a new control group in $name.
+: "${work:?}" "${name:?}"
 
 export PATH="$work/kubernetes/bin:$PATH"
 export KUBECONFIG="$work/config"

@@ -4,6 +4,7 @@ import { describe, expect, test } from 'vitest'
 import { lastRelease } from '../../compatibility/recordings.ts'
 import { checkOut } from '../../support/check-out.ts'
 import { makeDirectory, runMain } from '../../support/cluster/node-process.ts'
+import { heavy } from '../../support/heavy.ts'
 import { adminKey, call, cutOff, startService as startNodes } from '../one-server/testbed.ts'
 import { ClientGroup } from './client-group.ts'
 import { type ClientService, contractLanguages } from './client-service.ts'
@@ -59,14 +60,18 @@ async function startBalanced(options: Parameters<typeof startNodes>[0] = {}) {
   }
 }
 
+/** 0.4.0, 0.5.0 and the last release. */
+const earlierNodes = process.env.CI_SHORT ? [lastRelease] : [...new Set(['a274a80', '508efdd', lastRelease])]
+
 describe('a client', () => {
-  test.for([
+  test.for<[string, () => Parameters<typeof startNodes>[0]]>([
     ['nodes behind round robin', () => ({ count: 3, delayMs: () => 20 })],
     ['a node with workers', () => ({ args: ['--workers', '2'] })],
-    ['a node of 0.4.0', () => ({ root: checkOut('a274a80'), program: undefined })],
-    ['a node of 0.5.0', () => ({ root: checkOut('508efdd'), program: undefined })],
-    ['a node of the last release', () => ({ root: checkOut(lastRelease), program: undefined })],
-  ] as const)('follows changes of any size at %s, and confirms only what it serves', async ([, options]) => {
+    ...earlierNodes.map((release): [string, () => object] => [
+      `a node of ${release}`,
+      () => ({ root: checkOut(release), program: undefined }),
+    ]),
+  ])('follows changes of any size at %s, and confirms only what it serves', async ([, options]) => {
     const { send, client, run } = await startBalanced(options())
     await send('PUT', '/segments/staff', { included: ['bob'] })
     await send('PUT', '/flags/menu', onlyIf({ segment: 'staff' }))
@@ -111,29 +116,33 @@ describe('a client', () => {
 
   // In JavaScript, a blocked listener stops the whole program.
   const threadedLanguages = contractLanguages.filter((language) => !['typescript', 'remote'].includes(language))
-  test.runIf(threadedLanguages.length > 0)('follows changes and closes while a listener is blocked', async () => {
-    const { send, client, run } = await startBalanced()
-    const group = await ClientGroup.start(client, threadedLanguages)
-    const blocked = expect.stringContaining('listener is blocked')
-    await group.expectSoon(flag('pay'), { value: true })
-    await group.each(route('/fault/block'))
-    await send('PUT', '/flags/block', on)
-    await group.expectSoon(status, { warning: blocked })
-    await group.expectSoon(({ log }) => log(), blocked)
-    await send('PUT', '/flags/missed-export', on)
-    expect(await run('off', 'pay', '--wait')).toMatchObject({ code: 0 })
-    await group.expectNow(flag('pay'), { value: false })
-    const isNotified = (service: ClientService) => service.processesWith('missed-export', true) === service.clients
-    await group.expectNow(isNotified, false)
+  test.runIf(threadedLanguages.length > 0)(
+    'follows changes and closes while a listener is blocked',
+    heavy,
+    async () => {
+      const { send, client, run } = await startBalanced()
+      const group = await ClientGroup.start(client, threadedLanguages)
+      const blocked = expect.stringContaining('listener is blocked')
+      await group.expectSoon(flag('pay'), { value: true })
+      await group.each(route('/fault/block'))
+      await send('PUT', '/flags/block', on)
+      await group.expectSoon(status, { warning: blocked })
+      await group.expectSoon(({ log }) => log(), blocked)
+      await send('PUT', '/flags/missed-export', on)
+      expect(await run('off', 'pay', '--wait')).toMatchObject({ code: 0 })
+      await group.expectNow(flag('pay'), { value: false })
+      const isNotified = (service: ClientService) => service.processesWith('missed-export', true) === service.clients
+      await group.expectNow(isNotified, false)
 
-    await group.each(route('/fault/unblock'))
-    await group.expectSoon(isNotified, true)
-    await group.expectSoon(async (service) => (await service.status()).warning || '', '')
-    await send('DELETE', '/flags/block')
-    await group.expectSoon(status, { warning: blocked })
-    await group.each(route('/close'))
-    await group.expectNow(status, { state: 'closed' })
-  })
+      await group.each(route('/fault/unblock'))
+      await group.expectSoon(isNotified, true)
+      await group.expectSoon(async (service) => (await service.status()).warning || '', '')
+      await send('DELETE', '/flags/block')
+      await group.expectSoon(status, { warning: blocked })
+      await group.each(route('/close'))
+      await group.expectNow(status, { state: 'closed' })
+    },
+  )
 
   test('never goes back at a node that lacks writes, is stale there, and takes its switch-offs', async () => {
     const { mesh, balancer, send, client, moveClientsTo } = await startBalanced({ count: 3 })
@@ -167,7 +176,7 @@ describe('a client', () => {
     await group.expectNow((service) => service.valuesOf('new-export').includes('false'), false)
   })
 
-  test('takes older flags when the mesh has lost the newer ones', async () => {
+  test('takes older flags when the mesh has lost the newer ones', heavy, async () => {
     const { mesh, send, client } = await startBalanced({ count: 2 })
     const [cache, older] = [join(makeDirectory(), 'flags'), await startBalanced({ count: 2 })]
     await send('PATCH', '/flags/pay', { enabled: false })
@@ -194,7 +203,7 @@ describe('a client', () => {
     await group.expectSoon(flag('pay'), { value: true })
   })
 
-  test('polls if a proxy holds streams back, and still confirms', async () => {
+  test('polls if a proxy holds streams back, and still confirms', heavy, async () => {
     const { balancer, run, client } = await startBalanced()
     balancer.holdsStreams = true
     const group = await ClientGroup.start(client)
@@ -204,7 +213,7 @@ describe('a client', () => {
     await group.expectNow(flag('pay'), { value: false })
   })
 
-  test('is reported as lost while it is cut off, until it returns to any node', async () => {
+  test('is reported as lost while it is cut off, until it returns to any node', heavy, async () => {
     const { balancer, send, run, client, moveClientsTo } = await startBalanced({ count: 2 })
     // Behind a visible proxy, this would take 130 seconds.
     balancer.forwardsAddress = false
@@ -222,7 +231,7 @@ describe('a client', () => {
     expect(await reach()).not.toHaveProperty('lost')
   })
 
-  test('holds up a receipt while a proxy turns it away, but not after it closes', async () => {
+  test('holds up a receipt while a proxy turns it away, but not after it closes', heavy, async () => {
     const { balancer, send, run, client } = await startBalanced({ count: 2 })
     balancer.intercepts = ({ headers }) => {
       headers.forwarded = 'for=127.0.0.1'
@@ -245,7 +254,7 @@ describe('a client', () => {
     expect(await countClients()).toMatchObject({ total: group.clients - group.services.length })
   })
 
-  test('starts from its cache without a node, and replaces a damaged cache', async () => {
+  test('starts from its cache without a node, and replaces a damaged cache', heavy, async () => {
     const { mesh, send, client } = await startBalanced()
     const cache = join(makeDirectory(), 'flags')
     for (const language of contractLanguages) writeFileSync(`${cache}.${language}`, '{"flags": [')
@@ -284,7 +293,7 @@ describe('a client', () => {
     await expect.poll(experiment).toEqual({ subjects: users, outcomes: users })
   })
 
-  test('keeps following and reporting after each kind of failure', async () => {
+  test('keeps following and reporting after each kind of failure', heavy, async () => {
     const { balancer, send, client, run, experiment } = await startBalanced()
     await send('PUT', '/flags/half', half)
     // Python runs in a forked worker.
@@ -340,7 +349,7 @@ describe('a client', () => {
     }
   })
 
-  test('keeps reports that a proxy answers itself, unless it only rejects that report', async () => {
+  test('keeps reports that a proxy answers itself, unless it only rejects that report', heavy, async () => {
     const { balancer, send, client, experiment } = await startBalanced()
     await send('PUT', '/flags/half', half)
     // A remote client reports no counts. The node counts each of its fetches instead.
@@ -379,27 +388,31 @@ describe('a client', () => {
     await expect.poll(experiment).toMatchObject({ outcomes })
   })
 
-  test('evaluates JsonLogic, keeps its results without a node, and shares no object between callers', async () => {
-    const { mesh, send, client } = await startBalanced()
-    const forPlan = (plan: string) => send('PUT', '/flags/menu', computedPlan(plan))
-    await forPlan('free')
-    await send('PUT', '/flags/theme', {
-      ...on,
-      variations: { blue: { color: 'blue' } },
-      fallthrough: { variation: 'blue' },
-    })
-    const group = await ClientGroup.start(client)
-    await group.expectSoon(flag('theme'), { value: { color: 'blue' } })
-    await group.expectNow(flag('theme'), { value: { color: 'blue' } })
-    await group.expectSoon(flag('menu', { plan: 'pro' }), { value: false })
-    await forPlan('pro')
-    await group.expectSoon(flag('menu', { plan: 'pro' }), { value: true })
-    await mesh.node(0).end('SIGKILL')
-    await group.expectSoon(status, { state: 'stale' })
-    await group.expectNow(flag('menu', { plan: 'pro' }), { value: true })
-  })
+  test(
+    'evaluates JsonLogic, keeps its results without a node, and shares no object between callers',
+    heavy,
+    async () => {
+      const { mesh, send, client } = await startBalanced()
+      const forPlan = (plan: string) => send('PUT', '/flags/menu', computedPlan(plan))
+      await forPlan('free')
+      await send('PUT', '/flags/theme', {
+        ...on,
+        variations: { blue: { color: 'blue' } },
+        fallthrough: { variation: 'blue' },
+      })
+      const group = await ClientGroup.start(client)
+      await group.expectSoon(flag('theme'), { value: { color: 'blue' } })
+      await group.expectNow(flag('theme'), { value: { color: 'blue' } })
+      await group.expectSoon(flag('menu', { plan: 'pro' }), { value: false })
+      await forPlan('pro')
+      await group.expectSoon(flag('menu', { plan: 'pro' }), { value: true })
+      await mesh.node(0).end('SIGKILL')
+      await group.expectSoon(status, { state: 'stale' })
+      await group.expectNow(flag('menu', { plan: 'pro' }), { value: true })
+    },
+  )
 
-  test('tells a null attribute from a missing one when a node evaluates', async () => {
+  test('tells a null attribute from a missing one when a node evaluates', heavy, async () => {
     const { send, client } = await startBalanced()
     await send('PUT', '/flags/menu', onlyIf({ jsonLogic: { in: ['plan', { missing: ['plan'] }] } }))
     const group = await ClientGroup.start(client)
@@ -407,7 +420,7 @@ describe('a client', () => {
     await group.expectNow(flag('menu', { ...ann, plan: null }), { value: false })
   })
 
-  test('evaluates despite refusals and a failed request, and runs imported rules without a node', async () => {
+  test('evaluates despite refusals and a failed request, and runs imported rules without a node', heavy, async () => {
     const { mesh, balancer, send, client } = await startBalanced()
     await send('PUT', '/flags/menu', computedPlan('pro'))
     const all = [
@@ -441,21 +454,25 @@ describe('a client', () => {
     await group.expectNow(flag('imported'), { value: false })
   })
 
-  test('takes its environment from its key, warns until that exists, and ignores the cache of another', async () => {
-    const { balancer, send, client } = await startBalanced()
-    const cache = join(makeDirectory(), 'flags')
-    const { secret } = await send('POST', '/keys', { name: 'shop', role: 'evaluate', environments: ['qa'] })
-    const group = await ClientGroup.start({ ...client, cache, apiKey: secret })
-    await group.expectSoon(status, { state: 'ready', warning: expect.stringContaining('environment qa') })
-    await send('PATCH', '/flags/pay?environment=qa', { enabled: false })
-    await group.expectSoon(flag('pay'), { value: false })
-    await group.expectSoon(async (service) => (await service.status()).warning || '', '')
-    await group.expectSoon(({ language }) => readFileSync(`${cache}.${language}`, 'utf8').includes('pay'), true)
-    await group.each(({ stop }) => stop())
-    balancer.refuses = () => true
-    const other = await ClientGroup.start({ ...client, cache, serverless: true })
-    await other.expectNow(flag('pay'), { errorCode: 'PROVIDER_NOT_READY' })
-  })
+  test(
+    'takes its environment from its key, warns until that exists, and ignores the cache of another',
+    heavy,
+    async () => {
+      const { balancer, send, client } = await startBalanced()
+      const cache = join(makeDirectory(), 'flags')
+      const { secret } = await send('POST', '/keys', { name: 'shop', role: 'evaluate', environments: ['qa'] })
+      const group = await ClientGroup.start({ ...client, cache, apiKey: secret })
+      await group.expectSoon(status, { state: 'ready', warning: expect.stringContaining('environment qa') })
+      await send('PATCH', '/flags/pay?environment=qa', { enabled: false })
+      await group.expectSoon(flag('pay'), { value: false })
+      await group.expectSoon(async (service) => (await service.status()).warning || '', '')
+      await group.expectSoon(({ language }) => readFileSync(`${cache}.${language}`, 'utf8').includes('pay'), true)
+      await group.each(({ stop }) => stop())
+      balancer.refuses = () => true
+      const other = await ClientGroup.start({ ...client, cache, serverless: true })
+      await other.expectNow(flag('pay'), { errorCode: 'PROVIDER_NOT_READY' })
+    },
+  )
 
   const served = { value: true }
   const ignored = { errorCode: 'PROVIDER_NOT_READY' }
@@ -464,7 +481,7 @@ describe('a client', () => {
     ['ignores a cache if the key can select the namespace', { environment: 'production' }, ignored],
     ['ignores a cache if the key can select the environment', { namespace: 'default' }, ignored],
     ['uses a cache from a release that did not record the key', {}, served, ['owner', 'keyDigest']],
-  ] as const)('with another key and no node %s', async ([, scope, expected, unrecorded = []]) => {
+  ] as const)('with another key and no node %s', heavy, async ([, scope, expected, unrecorded = []]) => {
     const { mesh, client } = await startBalanced()
     const options = { ...client, ...scope, cache: join(makeDirectory(), 'flags') }
     const first = await ClientGroup.start(options)
@@ -482,28 +499,32 @@ describe('a client', () => {
     await second.expectSoon(({ log }) => log().includes('may belong to another API key'), unrecorded.length > 0)
   })
 
-  test('in a function that is frozen between calls is current, reports, and survives the loss of nodes', async () => {
-    const { mesh, balancer, send, run } = await startBalanced({ count: 2 })
-    const group = await ClientGroup.start({
-      urls: [balancer.url, mesh.node(1).url],
-      apiKey: adminKey,
-      serverless: true,
-    })
-    const invoke = async (service: ClientService) => {
-      service.signal('SIGCONT')
-      return service.post('/call', { flag: 'pay', context: ann }).finally(() => service.signal('SIGSTOP'))
-    }
-    await group.expectNow(invoke, { value: true })
-    await mesh.node(1).end('SIGTERM')
-    await group.expectNow(invoke, { value: true })
-    balancer.forgetConnections()
-    expect(await run('off', 'pay', '--wait')).toMatchObject({ code: 0 })
-    await group.expectNow(invoke, { value: false })
-    const offCount = expect.objectContaining({ variation: 'off', count: group.services.length })
-    await expect.poll(async () => (await send('GET', '/flags/pay/usage')).counts).toContainEqual(offCount)
-    await mesh.node(0).end('SIGKILL')
-    await group.expectNow(invoke, { value: false })
-  })
+  test(
+    'in a function that is frozen between calls is current, reports, and survives the loss of nodes',
+    heavy,
+    async () => {
+      const { mesh, balancer, send, run } = await startBalanced({ count: 2 })
+      const group = await ClientGroup.start({
+        urls: [balancer.url, mesh.node(1).url],
+        apiKey: adminKey,
+        serverless: true,
+      })
+      const invoke = async (service: ClientService) => {
+        service.signal('SIGCONT')
+        return service.post('/call', { flag: 'pay', context: ann }).finally(() => service.signal('SIGSTOP'))
+      }
+      await group.expectNow(invoke, { value: true })
+      await mesh.node(1).end('SIGTERM')
+      await group.expectNow(invoke, { value: true })
+      balancer.forgetConnections()
+      expect(await run('off', 'pay', '--wait')).toMatchObject({ code: 0 })
+      await group.expectNow(invoke, { value: false })
+      const offCount = expect.objectContaining({ variation: 'off', count: group.services.length })
+      await expect.poll(async () => (await send('GET', '/flags/pay/usage')).counts).toContainEqual(offCount)
+      await mesh.node(0).end('SIGKILL')
+      await group.expectNow(invoke, { value: false })
+    },
+  )
 })
 
 describe('a provider of OpenFeature', () => {
@@ -530,7 +551,7 @@ describe('a provider of OpenFeature', () => {
     await group.expectNow(resolve('none', {}), { value: false, variant: 'off' })
   })
 
-  test('is off without a user at 0%, in any order of the weights and with a coverage of 0', async () => {
+  test('is off without a user at 0%, in any order of the weights and with a coverage of 0', heavy, async () => {
     const { send, client } = await startBalanced()
     const allTo = (first: string, last: string, coverage?: number) => ({
       rollout: {
@@ -560,37 +581,41 @@ describe('a provider of OpenFeature', () => {
       await group.expectNow(resolve(key, {}), { errorCode: 'TARGETING_KEY_MISSING' })
   })
 
-  test('is off without a user at 0% of a vendor algorithm, and leaves other rollouts to fall through', async () => {
-    const { send, client } = await startBalanced()
-    const cases = ['flagd', 'goff'].flatMap((algorithm) => {
-      const at = (weight: number) => ({
-        rollout: {
-          algorithm,
-          weights: [
-            { variation: 'on', weight },
-            { variation: 'off', weight: 10_000 - weight },
-          ],
-        },
+  test(
+    'is off without a user at 0% of a vendor algorithm, and leaves other rollouts to fall through',
+    heavy,
+    async () => {
+      const { send, client } = await startBalanced()
+      const cases = ['flagd', 'goff'].flatMap((algorithm) => {
+        const at = (weight: number) => ({
+          rollout: {
+            algorithm,
+            weights: [
+              { variation: 'on', weight },
+              { variation: 'off', weight: 10_000 - weight },
+            ],
+          },
+        })
+        return [
+          [{ fallthrough: at(0) }, false],
+          [{ fallthrough: at(0), variations: { on: true, off: false } }, false],
+          [{ fallthrough: at(0), variations: { on: 'new', off: 'old' }, offVariation: 'off' }, 'old'],
+          [{ fallthrough: at(5_000) }, null],
+          [{ fallthrough: at(10_000) }, null],
+          [{ rules: [{ if: { all: [] }, serve: at(0) }], fallthrough: { variation: 'on' } }, true],
+        ] as const
       })
-      return [
-        [{ fallthrough: at(0) }, false],
-        [{ fallthrough: at(0), variations: { on: true, off: false } }, false],
-        [{ fallthrough: at(0), variations: { on: 'new', off: 'old' }, offVariation: 'off' }, 'old'],
-        [{ fallthrough: at(5_000) }, null],
-        [{ fallthrough: at(10_000) }, null],
-        [{ rules: [{ if: { all: [] }, serve: at(0) }], fallthrough: { variation: 'on' } }, true],
-      ] as const
-    })
-    for (const [index, [settings]] of cases.entries()) await send('PUT', `/flags/f${index}`, { ...on, ...settings })
-    const group = await ClientGroup.start(client)
-    await group.expectSoon(status, { state: 'ready' })
-    await group.expectNow(route('/provider/start'), { started: true })
-    for (const [index, [, value]] of cases.entries())
-      await group.expectNow(async (service) => (await service.evaluate(`f${index}`)).value ?? null, value)
-    await group.expectNow(resolve('f0', {}), { value: false, variant: 'off' })
-  })
+      for (const [index, [settings]] of cases.entries()) await send('PUT', `/flags/f${index}`, { ...on, ...settings })
+      const group = await ClientGroup.start(client)
+      await group.expectSoon(status, { state: 'ready' })
+      await group.expectNow(route('/provider/start'), { started: true })
+      for (const [index, [, value]] of cases.entries())
+        await group.expectNow(async (service) => (await service.evaluate(`f${index}`)).value ?? null, value)
+      await group.expectNow(resolve('f0', {}), { value: false, variant: 'off' })
+    },
+  )
 
-  test('fails to start with a rejected key, which the client names', async () => {
+  test('fails to start with a rejected key, which the client names', heavy, async () => {
     const { client } = await startBalanced()
     const group = await ClientGroup.start({ ...client, apiKey: 'wrong' })
     await group.expectSoon(status, { state: 'starting', error: expect.stringContaining('401') })
@@ -599,7 +624,7 @@ describe('a provider of OpenFeature', () => {
     await group.expectSoon(providerStatus, { status: 'FATAL' })
   })
 
-  test('has the status of its client, and continues when it is registered again', async () => {
+  test('has the status of its client, and continues when it is registered again', heavy, async () => {
     const { mesh, send, client } = await startBalanced()
     await mesh.node(0).end('SIGTERM')
     const group = await ClientGroup.start(client)
@@ -618,20 +643,24 @@ describe('a provider of OpenFeature', () => {
     await group.expectSoon(providerStatus, { status: 'READY' })
   })
 
-  test('needs a user for a percentage, and sends its events at its shutdown, which leaves the client open', async () => {
-    const { send, client, experiment } = await startBalanced()
-    await send('PUT', '/flags/half', half)
-    const group = await ClientGroup.start({ ...client, serverless: true })
-    await group.expectNow(route('/provider/start'), { started: true })
-    const anonymous = resolve('half', {})
-    await group.expectNow(anonymous, { value: true, errorCode: 'TARGETING_KEY_MISSING' })
-    await group.each(async ({ language, post }) => {
-      const context = { targetingKey: language }
-      await post('/provider/evaluate', { flag: 'half', context, type: 'Boolean', fallback: true })
-      await post('/provider/track', { event: 'buy', context, value: 9.5 })
-      await post('/provider/stop', {})
-    })
-    await expect.poll(experiment).toMatchObject({ outcomes: group.services.length })
-    await group.expectNow(status, { state: 'ready' })
-  })
+  test(
+    'needs a user for a percentage, and sends its events at its shutdown, which leaves the client open',
+    heavy,
+    async () => {
+      const { send, client, experiment } = await startBalanced()
+      await send('PUT', '/flags/half', half)
+      const group = await ClientGroup.start({ ...client, serverless: true })
+      await group.expectNow(route('/provider/start'), { started: true })
+      const anonymous = resolve('half', {})
+      await group.expectNow(anonymous, { value: true, errorCode: 'TARGETING_KEY_MISSING' })
+      await group.each(async ({ language, post }) => {
+        const context = { targetingKey: language }
+        await post('/provider/evaluate', { flag: 'half', context, type: 'Boolean', fallback: true })
+        await post('/provider/track', { event: 'buy', context, value: 9.5 })
+        await post('/provider/stop', {})
+      })
+      await expect.poll(experiment).toMatchObject({ outcomes: group.services.length })
+      await group.expectNow(status, { state: 'ready' })
+    },
+  )
 })

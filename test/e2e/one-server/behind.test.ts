@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest'
+import { heavy } from '../../support/heavy.ts'
 import { adminKey, call, cutOff, startService } from './testbed.ts'
 
 const evaluate = (node: { readonly url: string }, headers = {}) =>
@@ -14,7 +15,7 @@ test('a restarted node never serves a flag that was turned off meanwhile', async
   expect(await evaluate(mesh.node(2))).toMatchObject({ status: 200, body: { value: false } })
 })
 
-test('a node that is cut off serves only direct callers and other proxies, until it has caught up', async () => {
+test('a node that is cut off serves only direct callers and other proxies, until it has caught up', heavy, async () => {
   const { mesh, balancer } = await startService({ args: ['--workers', '2'] })
   const node = mesh.node(2)
   balancer.choose = () => 2

@@ -1,6 +1,7 @@
 import { expect, onTestFinished, test } from 'vitest'
 import { connect } from '../../sdk/testbed.ts'
 import { runMain } from '../../support/cluster/node-process.ts'
+import { heavy } from '../../support/heavy.ts'
 import { adminKey, call, cutOff, startService } from './testbed.ts'
 
 interface Service {
@@ -23,26 +24,30 @@ async function follow({ url }: Service, path: string, onEvent: () => Promise<unk
 test.each([
   ['their own names', (index: number) => ({ instance: `shop-${index}` })],
   ['no names', () => ({})],
-])('off --wait counts each of 12 clients with %s once, also after a node has stopped', async (_names, nameOf) => {
-  const { mesh, balancer } = await startService({ delayMs: () => 20 })
-  const clients = []
-  for (let i = 0; i < 12; i++) clients.push(await connect({ urls: [balancer.url], apiKey: adminKey, ...nameOf(i) }))
-  for (const client of clients) client.on('error', () => undefined)
-  const env = { FLAGS_URL: balancer.url, FLAGS_API_KEY: adminKey }
-  const users = Array.from({ length: 100 }, () => [crypto.randomUUID(), 'on'])
-  const steps = [
-    ['off', async () => undefined],
-    ['on', () => call(balancer, 'PATCH', '/flags/pay', { overrides: { targetingKey: Object.fromEntries(users) } })],
-    ['off', () => mesh.node(1).end('SIGTERM')],
-    ['on', () => mesh.startNode(1)],
-  ] as const
-  for (const [command, prepare] of steps) {
-    await prepare()
-    const { code, out, err } = await runMain([command, 'pay', '--wait', '--timeout', '15s'], env)
-    expect([code, out + err]).toEqual([0, expect.stringContaining('12 of 12')])
-    expect(clients.map((client) => client.isEnabled('pay'))).toEqual(clients.map(() => command === 'on'))
-  }
-})
+])(
+  'off --wait counts each of 12 clients with %s once, also after a node has stopped',
+  heavy,
+  async (_names, nameOf) => {
+    const { mesh, balancer } = await startService({ delayMs: () => 20 })
+    const clients = []
+    for (let i = 0; i < 12; i++) clients.push(await connect({ urls: [balancer.url], apiKey: adminKey, ...nameOf(i) }))
+    for (const client of clients) client.on('error', () => undefined)
+    const env = { FLAGS_URL: balancer.url, FLAGS_API_KEY: adminKey }
+    const users = Array.from({ length: 100 }, () => [crypto.randomUUID(), 'on'])
+    const steps = [
+      ['off', async () => undefined],
+      ['on', () => call(balancer, 'PATCH', '/flags/pay', { overrides: { targetingKey: Object.fromEntries(users) } })],
+      ['off', () => mesh.node(1).end('SIGTERM')],
+      ['on', () => mesh.startNode(1)],
+    ] as const
+    for (const [command, prepare] of steps) {
+      await prepare()
+      const { code, out, err } = await runMain([command, 'pay', '--wait', '--timeout', '15s'], env)
+      expect([code, out + err]).toEqual([0, expect.stringContaining('12 of 12')])
+      expect(clients.map((client) => client.isEnabled('pay'))).toEqual(clients.map(() => command === 'on'))
+    }
+  },
+)
 
 test('an SDK that polls counts once, and confirms with a poll at any node', async () => {
   const { mesh, balancer } = await startService()
@@ -67,7 +72,7 @@ test('an SDK of LaunchDarkly confirms its stream with a report at another node',
   await expect.poll(afterReport).toMatchObject({ total: 1, confirmed: 1 })
 })
 
-test('clients that load after an event reach the newest state through a slow node and a lost one', async () => {
+test('clients that load after an event reach the newest state through a slow node and a lost one', heavy, async () => {
   const { mesh } = await startService()
   const values: Record<string, unknown> = {}
   const paths = ['/ofrep/v1/stream', '/ld/mping', '/stream']

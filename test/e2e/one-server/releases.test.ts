@@ -1,3 +1,4 @@
+// @module-tag heavy
 import { expect, test } from 'vitest'
 import { receive } from '../../features/webhooks/receiver.ts'
 import { connect } from '../../sdk/testbed.ts'

@@ -1,7 +1,8 @@
 import { expect, test } from 'vitest'
+import { heavy } from '../../support/heavy.ts'
 import { adminKey, call, cutOff, startService } from './testbed.ts'
 
-test('every node serves a large import when its response arrives, also with workers', async () => {
+test('every node serves a large import when its response arrives, also with workers', heavy, async () => {
   const { mesh } = await startService({ args: ['--workers', '2'] })
   for (const [index, count] of [30, 3_000].entries()) {
     const flags = Array.from({ length: count }, (_, i) => ({ key: `f${i}`, enabled: true }))

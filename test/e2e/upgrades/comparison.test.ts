@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest'
 import { builtServer } from '../../support/cluster/built-server.ts'
+import { heavy } from '../../support/heavy.ts'
 import { comparePrograms } from './comparison/compare-programs.ts'
 import { comparableTasks, isCorrected } from './comparison/corrections.ts'
 import { drawTasks, generators } from './comparison/tasks.ts'
@@ -34,7 +35,7 @@ function ofOwner(name: string, pattern: RegExp) {
   return all.filter((steps) => steps.every((step) => step.caller === 'owner' && pattern.test(JSON.stringify(step))))
 }
 
-test('the comparison finds the commands of 1b8a737 that 8042f97 has broken', async () => {
+test('the comparison finds the commands of 1b8a737 that 8042f97 has broken', heavy, async () => {
   const { company, tasks } = drawTasks(
     {
       environment: ofOwner('environment', /"shop"/),

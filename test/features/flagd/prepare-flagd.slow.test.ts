@@ -1,3 +1,4 @@
+// @module-tag heavy
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { prepareFlagd } from '../../../src/features/flagd/prepare-flagd.ts'
 import { deadlineMs } from '../../conformance/contracts/flagd.ts'

@@ -18,7 +18,7 @@ function runCi(steps: Readonly<Record<string, string>>, ...options: string[]) {
   for (const [name, text] of Object.entries(steps)) write(`scripts/ci/${name}.sh`, `. scripts/ci/step.sh\n${text}`)
   const programs = { node: '', npm: 'echo "npm $*"', id: 'echo 0', 'apt-get': 'exit 100' }
   for (const [name, text] of Object.entries(programs)) write(`programs/${name}`, text)
-  const env = { ...process.env, PATH: `${join(root, 'programs')}:${process.env.PATH}` }
+  const env = { ...process.env, FUZZ_SEED: undefined, PATH: `${join(root, 'programs')}:${process.env.PATH}` }
   return spawnSync('bash', [join(root, '.ci/run'), ...options], { env, encoding: 'utf8' })
 }
 
@@ -48,4 +48,33 @@ test('a slow step runs with --all or by its name, and an unknown name is an erro
   expect(runCi({}, '--all')).toMatchObject({ status: 0, stdout: expect.stringContaining('=== image') })
   expect(runCi({}, 'image').stdout.match(/^=== .*/gm)).toEqual(['=== image'])
   expect(runCi({}, 'imgae').status).toBe(2)
+})
+
+test('only a run without arguments uses the short forms', () => {
+  const browser = 'if is_short; then echo "form: short"; else echo "form: full"; fi'
+  const forms = [[], ['browser'], ['--all']].map(
+    (options) => /form: (\w+)/.exec(runCi({ browser }, ...options).stdout)?.[1],
+  )
+  expect(forms).toEqual(['short', 'full', 'full'])
+})
+
+test('--all gives the steps a new seed and prints it, while other runs keep theirs', () => {
+  const nodes = 'echo "seed: $FUZZ_SEED."'
+  expect(runCi({ nodes }).stdout).toContain('seed: 1.')
+  const [first, second] = [1, 2].map(() => runCi({ nodes }, '--all', 'nodes').stdout)
+  const [, seed] = /FUZZ_SEED=(\d+) .ci\/run --all nodes/.exec(first!)!
+  expect(first).toContain(`seed: ${seed}.`)
+  expect(second).not.toContain(`seed: ${seed}.`)
+})
+
+test('the summary lists the slowest files, and does not count heavy tests as skips', () => {
+  const nodes = 'for s in $(seq 20); do echo "took $s file-$s"; echo "heavy test-$s"; done >>"$CI_RESULTS"'
+  const { stdout } = runCi({ nodes })
+  expect(stdout.match(/file-\d+/g)).toEqual(Array.from({ length: 15 }, (_, index) => `file-${20 - index}`))
+  expect(stdout).toContain('0 failed, 0 skipped')
+})
+
+test('a failed check fails its step after the other checks have run', () => {
+  const { status, stdout } = runCi({ check: 'check ls no-such-file; check echo later; end_checks' }, 'check')
+  expect([status, stdout]).toEqual([1, expect.stringMatching(/^later$.*^failed check: ls no-such-file: /ms)])
 })

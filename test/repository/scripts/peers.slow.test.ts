@@ -1,3 +1,4 @@
+// @module-tag heavy
 import { expect, test } from 'vitest'
 import { flagd } from '../../../bench/peers/flagd.ts'
 import { relayProxy } from '../../../bench/peers/relay-proxy.ts'
