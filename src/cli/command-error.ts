@@ -33,6 +33,14 @@ export class RejectedError extends CommandError {
     this.flagKey = flagKey
   }
 
+  /** True if the node does not know this query parameter. It has then done nothing. */
+  rejectsParameter(name: string): boolean {
+    return (
+      this.status === 400 &&
+      this.faults.some(({ path, message }) => /^query/.test(path) && `${path} ${message}`.includes(name))
+    )
+  }
+
   /** Returns the same error with other faults. */
   with(issues: readonly InputIssue[]): RejectedError {
     return new RejectedError(this.status, this.detail, issues, this.code)

@@ -1,4 +1,5 @@
 import { classifyRequest } from '../../authoring/edits/classify-request.ts'
+import type { Impact } from '../../authoring/impact/impact.ts'
 import { ClusterClock } from '../../base/cluster-clock.ts'
 import type { InputIssue } from '../../base/errors.ts'
 import { type Hedge, hedgeRequest } from '../../base/hedge-request.ts'
@@ -7,6 +8,7 @@ import { clockSkewMsMax } from '../../base/limits.ts'
 import { isRefusal, retryRefusals } from '../../base/retry-refusals.ts'
 import { unquoted } from '../../config/unquoted.ts'
 import { CommandError, RejectedError } from '../command-error.ts'
+import { formatImpact } from '../output/impact-text.ts'
 import { warningsOf } from '../output/warnings-of.ts'
 
 export interface ApiRequest {
@@ -14,6 +16,8 @@ export interface ApiRequest {
   /** Path below `/api/v1`. */
   readonly path: string
   readonly query?: Readonly<Record<string, string | undefined>>
+  /** More parameters. If an older node rejects one, the request is sent again without them. */
+  readonly optionalQuery?: ApiRequest['query']
   /** The request body. */
   readonly body?: string | Uint8Array
   /** Default: JSON. */
@@ -29,6 +33,8 @@ export interface ApiRequest {
   readonly timeoutMs?: number
   /** Called with the number of bytes sent so far. */
   readonly onSent?: (bytes: number) => void
+  /** Receives the headers of the response to `request`. */
+  readonly onHeaders?: (headers: Headers) => void
 }
 
 /** The timeout for reads that only report on a finished write. It leaves time to get past a hung node. */
@@ -62,6 +68,17 @@ export interface ApiClient {
   readClock(): Promise<void>
   /** Returns the response as a stream. */
   open(request: ApiRequest, signal?: AbortSignal): Promise<Response>
+}
+
+/** Returns the same client with another `request`. */
+export function withRequest(api: ApiClient, request: ApiClient['request']): ApiClient {
+  return {
+    ...api,
+    request,
+    get url() {
+      return api.url
+    },
+  }
 }
 
 /** Returns the headers with the API key, if there is one. Throws CommandError, which never contains the key. */
@@ -118,7 +135,8 @@ export function createApiClient(access: Access): ApiClient {
     const { method, path, query = {}, body, contentType = 'application/json', ifMatch, lastEventId, onSent } = asked
     if (switchingWrites.test(`${method} ${path}`)) await readClock()
     const parameters = new URLSearchParams()
-    for (const [name, value] of Object.entries(query)) if (value !== undefined) parameters.set(name, value)
+    for (const [name, value] of Object.entries({ ...query, ...asked.optionalQuery }))
+      if (value !== undefined) parameters.set(name, value)
     const search = parameters.size > 0 ? `?${parameters}` : ''
     const request = (onProgress: () => void): RequestInit => ({
       method,
@@ -156,7 +174,9 @@ export function createApiClient(access: Access): ApiClient {
     }
     if (method !== 'GET' && [502, 504].includes(response.status) && parseProblem(text).detail === undefined)
       throw new RejectedError(response.status, `${client.url} answered ${response.status}. ${unknownOutcome}`, [])
-    throw rejectionOf(response.status, text, client.url)
+    const rejection = rejectionOf(response.status, text, client.url)
+    if (!Object.keys(asked.optionalQuery ?? {}).some((name) => rejection.rejectsParameter(name))) throw rejection
+    return open({ ...asked, optionalQuery: undefined }, signal)
   }
 
   const client: ApiClient = {
@@ -167,6 +187,7 @@ export function createApiClient(access: Access): ApiClient {
     readClock,
     async request(asked) {
       const response = await open(asked, asked.timeoutMs ? AbortSignal.timeout(asked.timeoutMs) : undefined)
+      asked.onHeaders?.(response.headers)
       return parseResponse(await response.text(), client.url)
     },
   }
@@ -175,9 +196,13 @@ export function createApiClient(access: Access): ApiClient {
 
 /** Scripts recognize by exit code 3 that a change waits for approval. */
 async function proposed(response: Response): Promise<CommandError> {
-  const proposal = (await response.json()) as { readonly url: string }
+  const proposal = (await response.json()) as { readonly url: string; readonly impact?: Impact }
+  const effect = formatImpact(proposal.impact)
   const message = `The change needs approval. Nothing was changed. Proposed it: ${proposal.url}`
-  return new CommandError([message, ...warningsOf(proposal).split('\n')].join('\n').trimEnd(), 3)
+  return new CommandError(
+    `${message}\n${warningsOf(proposal)}${effect && `Once it is approved:\n${effect}`}`.trimEnd(),
+    3,
+  )
 }
 
 function nodeUrl(text: string): string {

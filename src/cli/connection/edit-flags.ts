@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import type { Flag } from '../../evaluation/model/model.ts'
 import { RejectedError } from '../command-error.ts'
-import { type ApiClient, pathOf } from './api-client.ts'
+import { type ApiClient, pathOf, withRequest } from './api-client.ts'
 import { followRenames } from './follow-renames.ts'
 import type { Session } from './session.ts'
 
@@ -29,7 +29,7 @@ export async function editFlags(
     const request: ApiClient['request'] = (asked) =>
       session.api.request(asked.method === 'PATCH' ? { ...asked, ifMatch } : asked)
     try {
-      return await edit(flags, { ...session, api: { ...session.api, request } })
+      return await edit(flags, { ...session, api: withRequest(session.api, request) })
     } catch (error) {
       if (!(error instanceof RejectedError && error.code === 'VERSION_MISMATCH') || attempt === attemptsMax) throw error
       await delay(Math.random() * attempt * backoffStepMs)

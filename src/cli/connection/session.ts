@@ -1,9 +1,11 @@
-import { type Command, InvalidArgumentError, Option } from 'commander'
+import { type Command, InvalidArgumentError, Option, type OptionValues } from 'commander'
 import { printable } from '../../base/text/printable.ts'
 import { UsageError } from '../../config/option-parser.ts'
 import { resolveTimes } from '../input/time-options.ts'
 import type { Terminal } from '../output/terminal.ts'
 import { type ApiClient, createApiClient, credentialsOf } from './api-client.ts'
+import { DryRunFinished, stopAtWrite, wantsDryRun } from './dry-run.ts'
+import { ImpactReporter } from './impact-reporter.ts'
 import { withMeantFlag } from './meant-flag.ts'
 import { Results } from './results.ts'
 import { readFreshProfile } from './sign-in.ts'
@@ -26,6 +28,8 @@ export interface Session {
   readonly environment: string | undefined
   /** Says what users get after the writes of the command. Runs at its end. */
   printResults(): Promise<void>
+  /** Shows what the command is about to do, including who is affected. `printResults` does not repeat that. */
+  printPlan(text: string): void
   /** Headers with the API key. */
   readonly credentials: Readonly<Record<string, string>>
   /** Reports a probable mistake on standard error. The command continues. */
@@ -124,7 +128,8 @@ export async function openSession(
   }
   const output = options.json ? 'json' : options.output
 
-  const api = createApiClient(access)
+  const impact = new ImpactReporter()
+  const api = impact.wrap(createApiClient(access))
   const namespace = scopeOf('namespace', 'FLAGS_NAMESPACE')
   const environment = scopeOf('environment', 'FLAGS_ENVIRONMENT')
   results.markNamed(environment)
@@ -137,7 +142,11 @@ export async function openSession(
     async printResults() {
       const lines = (output ?? 'table') === 'table' ? await results.describe(api) : ''
       if (lines !== '') terminal.out(lines)
-      else terminal.err(results.describeOthers())
+      terminal.err((lines === '' ? results.describeOthers() : '') + impact.describe())
+    },
+    printPlan(text) {
+      terminal.err(text)
+      impact.markShown()
     },
     credentials: credentialsOf(access),
     at: (url) => createApiClient({ ...access, urls: url }),
@@ -175,12 +184,17 @@ export function sessionStarter(env: NodeJS.ProcessEnv, terminal: Terminal) {
       const command = given.at(-1) as Command
       const empty = command.registeredArguments.find((_, index) => [given[index]].flat().includes(''))
       if (empty) throw new UsageError(`The argument ${empty.name()} is empty. Is a variable missing?`)
-      const options = command.optsWithGlobals()
+      const isDryRun = wantsDryRun(command)
+      const options: OptionValues = { ...command.optsWithGlobals(), ...(isDryRun && { yes: true }) }
       const session = await openSession(options, env, terminal)
       try {
-        await run(session, ...([...given.slice(0, -2), await resolveTimes(options, session.api)] as Given))
+        await run(
+          isDryRun ? { ...session, api: stopAtWrite(session.api) } : session,
+          ...([...given.slice(0, -2), await resolveTimes(options, session.api)] as Given),
+        )
       } catch (error) {
-        throw await withMeantFlag(error, session)
+        if (!(error instanceof DryRunFinished)) throw await withMeantFlag(error, session)
+        await session.print(error.report, () => error.describe(session.environment))
       } finally {
         // Also after a failure, such as a timeout of `--wait`.
         await session.printResults()

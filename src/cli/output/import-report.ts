@@ -1,11 +1,13 @@
 import { type ChangedSetting, changeText, describeChanges } from '../../authoring/description/describe-changes.ts'
 import { summarizeChanges } from '../../authoring/description/summarize-changes.ts'
+import type { Impact } from '../../authoring/impact/impact.ts'
 import { clusterNow } from '../../base/cluster-clock.ts'
 import { printable } from '../../base/text/printable.ts'
 import { type Difference, differencesMax, differenceText } from '../../catalog/model/document-diff.ts'
 import { joinPath, withoutUndefined } from '../../evaluation/model/values/well-formed.ts'
 import type { ApiResponse } from '../../schemas/responses.ts'
 import { utcTime } from './ago.ts'
+import { formatImpact, mergeImpacts } from './impact-text.ts'
 import { formatTable } from './table.ts'
 import type { Terminal } from './terminal.ts'
 import { warningLines } from './warnings-of.ts'
@@ -33,6 +35,7 @@ export interface ImportReport {
   readonly changedNamespaces?: readonly string[]
   readonly drift?: readonly Drift[]
   readonly format?: string
+  readonly impact?: Impact | undefined
   readonly flags: Counts
   readonly segments: Counts
   /** Set for a dry run. Sent as `If-Match`, it ensures that nothing has changed since. */
@@ -74,6 +77,7 @@ export function sumOf(first: ImportReport, second: ImportReport): ImportReport {
     skipped: both(first.skipped, second.skipped),
     warnings: both(first.warnings, second.warnings),
     approvals: both(first.approvals, second.approvals),
+    impact: mergeImpacts(first.impact, second.impact),
     // Accepts only one import.
     plan: undefined,
   })
@@ -91,7 +95,7 @@ export function differenceOf(whole: ImportReport, part: ImportReport): ImportRep
 }
 
 /**
- * Formats the changes with their differences, the warnings, the skipped parts and the totals. People at a terminal read
+ * Formats the impact, the changed settings, the warnings, the skipped parts and the totals. People at a terminal read
  * the words of the page. Files and pipes receive the paths of the settings, which programs read.
  */
 export function describeReport(report: ImportReport, { columns }: Pick<Terminal, 'columns'>): string {
@@ -106,6 +110,7 @@ export function describeReport(report: ImportReport, { columns }: Pick<Terminal,
     row('segments', segments),
   ])
   return [
+    report.impact && changedBy(report) > 0 ? `${formatImpact(report.impact)}\n` : '',
     ...listByNamespace(changes, (change) => describeChange(change, columns === undefined ? listPaths : listSentences)),
     changesLeftOut > 0 ? `… and ${changesLeftOut} more changes\n` : '',
     ...listByNamespace(report.drift ?? [], (drift) => `drift: ${printable(describeDrift(drift))}\n`),

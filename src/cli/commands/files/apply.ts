@@ -72,7 +72,7 @@ export function addApplyCommands(program: Command, start: Start): void {
           await post(session, files, { ...options, ifMatch: plan.plan })
         if (options.dryRun || changedBy(plan) === 0)
           return session.print(plan, () => describeReport(plan, session.terminal))
-        session.terminal.err(describeReport(plan, session.terminal))
+        session.printPlan(describeReport(plan, session.terminal))
         await confirmed('Apply it?', session.terminal, options.yes)
         const written = await post(session, files, { ...options, ifMatch: plan.plan })
         // A switch-off can have overtaken the plan.
@@ -133,12 +133,7 @@ async function post(
   // Unlike `import --mode replace`, pruning only deletes whole flags and segments.
   const keepEnvironments = prune && !threeWay ? 'true' : undefined
   try {
-    return (await api.request({ ...request, query: { ...query, keepEnvironments } }).catch((error) => {
-      const isOlderNode =
-        error instanceof RejectedError && error.status === 400 && error.message.includes('keepEnvironments')
-      if (isOlderNode) return api.request(request)
-      throw error
-    })) as ImportReport
+    return (await api.request({ ...request, optionalQuery: { keepEnvironments } })) as ImportReport
   } catch (error) {
     throw error instanceof RejectedError ? error.with(error.faults.map(placed)) : error
   }

@@ -175,8 +175,12 @@ async function postImport(
   try {
     const onSent = (bytes: number) => progress.sent(bytes)
     const request = { method: 'POST', path: '/import', query, body: content, contentType, onSent } as const
-    const response = await api.open(request)
-    return { report: (await response.json()) as ImportReport, version: response.headers.get('flags-write') }
+    let version: string | null = null
+    const onHeaders = (headers: Headers) => {
+      version = headers.get('flags-write')
+    }
+    const report = (await api.request({ ...request, onHeaders })) as ImportReport
+    return { report, version }
   } catch (error) {
     if (skipInvalid || !(error instanceof RejectedError) || error.code !== 'INVALID') throw error
     // Without faults, the request as a whole is wrong, and there is nothing to skip.

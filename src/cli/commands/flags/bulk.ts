@@ -1,15 +1,18 @@
 import type { Command } from 'commander'
 import { warningPlace } from '../../../authoring/description/warning-text.ts'
 import { capitalized } from '../../../authoring/description/words.ts'
+import type { Impact } from '../../../authoring/impact/impact.ts'
 import type { Warning } from '../../../authoring/warnings/warnings.ts'
 import { printable } from '../../../base/text/printable.ts'
 import { defaultEnvironment } from '../../../evaluation/model/effective-settings.ts'
 import type { Flag } from '../../../evaluation/model/model.ts'
 import { CommandError, RejectedError } from '../../command-error.ts'
 import { pathOf } from '../../connection/api-client.ts'
+import { DryRunOption } from '../../connection/dry-run.ts'
 import { readPages } from '../../connection/read-pages.ts'
 import { resolveNamespace } from '../../connection/resolve-namespace.ts'
 import { addConnectionOptions, reasonOption, type Session, type Start } from '../../connection/session.ts'
+import { formatImpact } from '../../output/impact-text.ts'
 import { describeReport, needsApproval } from '../../output/import-report.ts'
 import { warningLines, warningsOf } from '../../output/warnings-of.ts'
 
@@ -18,6 +21,8 @@ interface Reasoned {
 }
 
 interface Report {
+  /** Only for a dry run. */
+  readonly impact?: Impact
   readonly created: number
   readonly updated: number
   readonly unchanged: number
@@ -57,6 +62,7 @@ export function addBulkCommands(program: Command, start: Start): void {
     .command('restore')
     .argument('<key>', 'flag key')
     .description('restore a deleted flag')
+    .addOption(new DryRunOption())
     .addOption(reasonOption())
   addConnectionOptions(restore, 'namespace').action(
     start(async (session, key: string, { reason }: Reasoned) => {
@@ -105,6 +111,7 @@ export async function copySettings(
             flags: report,
             segments: none,
             changes,
+            impact: report.impact,
             warnings: report.warnings ?? [],
             approvals: report.approvals ?? [],
           },
@@ -142,11 +149,13 @@ async function explainKey(error: unknown, { api, namespace }: Session, key: stri
   throw error
 }
 
-async function undo({ api, namespace }: Session, body: object): Promise<Report> {
+async function undo({ api, namespace }: Session, body: Readonly<Record<string, unknown>>): Promise<Report> {
   return (await api.request({
     method: 'POST',
     path: '/undo',
     query: { namespace },
+    // Older nodes only read it from the body.
+    optionalQuery: { dryRun: body.dryRun ? 'true' : undefined },
     body: JSON.stringify(body),
   })) as Report
 }
@@ -157,5 +166,5 @@ function textOf(report: Report, isDryRun: boolean): string {
     .map(({ path, message }) => `${printable(capitalized(warningPlace(path)))} stays: it ${printable(message)}\n`)
     .join('')
   const start = isDryRun ? 'An undo would have this effect' : 'Undone'
-  return `${start}: ${created} restored, ${updated} changed, ${deleted} deleted.\n${stays}${warningsOf(report)}${warningLines(approvals.map(needsApproval))}`
+  return `${formatImpact(report.impact)}${start}: ${created} restored, ${updated} changed, ${deleted} deleted.\n${stays}${warningsOf(report)}${warningLines(approvals.map(needsApproval))}`
 }

@@ -2,6 +2,7 @@ import { type Command, InvalidArgumentError, Option } from 'commander'
 import { describeNextStep } from '../../../authoring/description/settings-text.ts'
 import { listed } from '../../../authoring/description/words.ts'
 import { environmentsAffected } from '../../../authoring/edits/affected.ts'
+import type { Impact } from '../../../authoring/impact/impact.ts'
 import type { Warning } from '../../../authoring/warnings/warning.ts'
 import { clusterNow } from '../../../base/cluster-clock.ts'
 import { parseList } from '../../../base/text/list-text.ts'
@@ -21,6 +22,7 @@ import {
 } from '../../../cli/connection/session.ts'
 import { confirmed } from '../../../cli/input/confirm.ts'
 import { utcTime } from '../../../cli/output/ago.ts'
+import { formatImpact } from '../../../cli/output/impact-text.ts'
 import { formatPlan } from '../../../cli/output/plan.ts'
 import { warningsOf } from '../../../cli/output/warnings-of.ts'
 import { UsageError } from '../../../config/option-parser.ts'
@@ -138,9 +140,9 @@ async function runRelease(session: Session, named: string, options: ReleaseOptio
     }
   }
   const plan = planNow()
-  const text = await describePlan(session, { flag, environment }, plan.patch, plan.flag)
-  if (options.dryRun) await print(planJson(plan, environment), () => text)
-  else terminal.err(text)
+  const { text, impact } = await describePlan(session, { flag, environment }, plan.patch, plan.flag)
+  if (options.dryRun) await print({ ...planJson(plan, environment), impact }, () => text)
+  else session.printPlan(text)
   const replaced = describeNextStep(flag, environment, clusterNow(), utcTime)
   if (replaced !== undefined) warn(`this plan replaces the schedule of ${key}, whose next step is ${replaced}`)
   if (options.resume && !steps && !formerPace(log, environment, plan.variation))
@@ -170,8 +172,8 @@ async function takeNextStep(session: Session, place: RolloutPlace, { dryRun, rea
   if (!running?.next) throw new CommandError(`${flag.key} has no running release with a next step in ${environment}.`)
   const patch = patchIn(environment, nextStepPatch(running.rollout, clusterNow()))
   if (dryRun) {
-    const text = await describePlan(session, place, patch)
-    return session.print({ key: flag.key, environment, patch }, () => text)
+    const { text, impact } = await describePlan(session, place, patch)
+    return session.print({ key: flag.key, environment, patch, impact }, () => text)
   }
   const written = await patchRollout(session, place, patch, reason)
   await session.print(written, () => `Took the next step of ${flag.key}.\n${warningsOf(written, environment)}`)
@@ -186,7 +188,11 @@ async function describePlan(session: Session, place: RolloutPlace, patch: object
   ).catch((error) => {
     if (!(expected && error instanceof RejectedError && error.status !== 422)) throw error
   })) as
-    | { readonly changes?: readonly { readonly after: FlagDefinition }[]; readonly warnings?: readonly Warning[] }
+    | {
+        readonly changes?: readonly { readonly after: FlagDefinition }[]
+        readonly warnings?: readonly Warning[]
+        readonly impact?: Impact
+      }
     | undefined
   for (const { code, message } of report?.warnings ?? [])
     if (code === 'SWITCH_OFF_ENDED') session.warn(`with this plan, ${flag.key} ${message}`)
@@ -194,7 +200,9 @@ async function describePlan(session: Session, place: RolloutPlace, patch: object
   const others = environmentsAffected(flag, after, await environmentNames(session))
   const names = new Set([environment, ...others.filter((name) => isOnIn(after, name))])
   const plans = Map.groupBy(names, (name) => JSON.stringify(planLines(after, name, clusterNow(), utcTime)))
-  return Array.from(plans, ([lines, equal]) => formatPlan(flag.key, listed(equal), JSON.parse(lines))).join('')
+  const steps = Array.from(plans, ([lines, equal]) => formatPlan(flag.key, listed(equal), JSON.parse(lines))).join('')
+  const impact = report?.impact
+  return { text: steps + formatImpact(impact), impact }
 }
 
 async function readLog({ api }: Session, { namespace, key }: Flag): Promise<readonly LoggedFlag[]> {
