@@ -8,8 +8,12 @@ import type {
 } from '@grpc/grpc-js'
 import type { Logger } from 'pino'
 import { flagdMessageBytesMax, flagdStreamsMax } from '../../base/limits.ts'
+import { nodeTime } from '../../base/node-time.ts'
+import { secretPattern } from '../../catalog/access/api-keys.ts'
 import type { Catalog } from '../../catalog/ports.ts'
 import type { Config } from '../../config/config.ts'
+import { secretOf } from '../../http/access/guard.ts'
+import { impliedName } from '../../http/access/scope.ts'
 import { unsupported } from '../../http/compat/omitted-flags.ts'
 import type { TlsFiles } from '../../http/transport/limits.ts'
 import { createTlsIdentity, type Pem } from '../../http/transport/tls-identity.ts'
@@ -49,7 +53,14 @@ const codes: ReadonlyMap<number, number> = new Map([
 ])
 const notFound = 5
 const exhausted = 8
+const unimplemented = 12
 const internal = 13
+
+const keyAdvice =
+  'Send an API key as "authorization" metadata. In Node.js and Python, set the selector to the key instead.'
+const rpcAdvice = "Flags does not support flagd's RPC mode. Set FLAGD_RESOLVER=in-process, or use an OFREP provider."
+/** Providers in RPC mode start by opening the event stream of one of these services. */
+const rpcServices = ['flagd.evaluation.v1.Service', 'flagd.evaluation.v2.Service']
 
 class SyncError extends Error {
   readonly code: number
@@ -76,12 +87,14 @@ type Call = Pick<Stream, 'getPeer' | 'metadata' | 'request'>
 /** Sends the response of `GET /export?format=flagd`, so keys, roles and limits apply as for HTTP. */
 class FlagdDefinitions {
   readonly #app: App
+  readonly #keys: Catalog['keys']
   readonly #logger: Logger
   readonly feeds = new DefinitionFeeds()
   /** The last reported size by selector. */
   readonly #reportedBytes = new Map<string, number>()
 
-  constructor(app: App, logger: Logger) {
+  constructor(app: App, { catalog, logger }: SyncDeps) {
+    this.#keys = catalog.keys
     this.#app = app
     this.#logger = logger
   }
@@ -99,8 +112,10 @@ class FlagdDefinitions {
     })
     if (response.statusCode === 304) return undefined
     const { rawPayload: json } = response
-    if (response.statusCode !== 200)
-      throw new SyncError(codes.get(response.statusCode) ?? internal, response.json().detail)
+    if (response.statusCode !== 200) {
+      const lacksKey = response.statusCode === 401 && secretOf({ headers }) === undefined
+      throw new SyncError(codes.get(response.statusCode) ?? internal, lacksKey ? keyAdvice : response.json().detail)
+    }
     // Compares bytes, because parsing all flags would take long.
     const hasNoFlags = json.subarray(-noFlags.length).equals(noFlags)
     const isEmpty = hasNoFlags && !String(response.headers['flags-warning']).includes(unsupported)
@@ -111,7 +126,12 @@ class FlagdDefinitions {
       throw new SyncError(notFound, `No flags for the selector "${selector}". Use flagSetId=NAMESPACE|ENVIRONMENT.`)
     this.#checkSize(selector, json.length)
     const etag = String(response.headers.etag)
-    return { name: `${etag} ${headers['user-agent']}`, etag, bytes: encodeDefinitions(json) }
+    const hidesKey = findSelectorKey(call) !== undefined
+    return {
+      name: `${etag} ${headers['user-agent']} ${hidesKey}`,
+      etag,
+      bytes: encodeDefinitions(hidesKey ? withScope(json) : json),
+    }
   }
 
   /** Providers that reject a message serve the defaults of the program, and only retry. */
@@ -133,14 +153,18 @@ class FlagdDefinitions {
     }
     const selector = selectorOf(call)
     const [namespace = '', environment = ''] = selector.split('|')
-    const scope = { namespace: namespace || 'default', environment: environment || 'default' }
+    const key = this.#keys.authenticate(secretOf({ headers: headersOf(call) }) ?? '', nodeTime.wallMs())
+    const scope = {
+      namespace: namespace || impliedName(key?.namespaces),
+      environment: environment || impliedName(key?.environments),
+    }
     const forget = this.#app.clients.addProvider({ address: addressOf(call), ...scope })
     // The feed outlives the stream that has created it.
     const peer = call.getPeer()
     const { metadata, request } = call
     const read = (known: string) => this.read({ getPeer: () => peer, metadata, request }, known)
     const write = (bytes: Buffer, onSent: () => void) => void call.write(bytes, onSent)
-    const leave = this.feeds.add(JSON.stringify([selector, headersOf(call)]), read, { write, fail })
+    const leave = this.feeds.add(JSON.stringify([readSelector(call), headersOf(call)]), read, { write, fail })
     const ends = ['close', 'cancelled', 'error']
     const end = () => {
       for (const event of ends) call.off(event, end)
@@ -153,6 +177,12 @@ class FlagdDefinitions {
 
 const noFlags = Buffer.from('"flags":{}}')
 
+/** Unless the flags have a `scope`, the Node.js provider adds its selector to each result's metadata, which hooks log. */
+function withScope(json: Buffer): Buffer {
+  const start = '{"metadata":{'
+  return Buffer.concat([Buffer.from(`${start}"scope":"flags-mesh",`), json.subarray(start.length)])
+}
+
 /** Encodes the message `Definitions` for all streams: the tag of its text, the length as a varint, and the text. */
 function encodeDefinitions(json: Buffer): Buffer {
   const head = [0x0a]
@@ -162,13 +192,25 @@ function encodeDefinitions(json: Buffer): Buffer {
 }
 
 /** Returns the metadata that determines the response. */
-function headersOf({ metadata }: Call): Readonly<Record<string, string>> {
-  const all = ['authorization', 'user-agent', 'x-api-key'].map((name) => [name, String(metadata.get(name)[0] ?? '')])
-  return Object.fromEntries(all.filter(([, value]) => value !== ''))
+function headersOf(call: Call): Readonly<Record<string, string>> {
+  const all = ['authorization', 'user-agent', 'x-api-key'].map((name) => [
+    name,
+    String(call.metadata.get(name)[0] ?? ''),
+  ])
+  return Object.fromEntries([['x-api-key', findSelectorKey(call) ?? ''], ...all].filter(([, value]) => value !== ''))
 }
 
 /** Returns `NAMESPACE|ENVIRONMENT`, or '' for the default. */
-function selectorOf({ metadata, request }: Pick<Stream, 'metadata' | 'request'>): string {
+function selectorOf(call: Call): string {
+  return findSelectorKey(call) === undefined ? readSelector(call) : ''
+}
+
+/** The Node.js provider has no option for credentials, so its selector can be an API key, which implies the scope. */
+function findSelectorKey(call: Call): string | undefined {
+  return secretPattern.exec(readSelector(call))?.[0]
+}
+
+function readSelector({ metadata, request }: Call): string {
   return (String(metadata.get('flagd-selector')[0] ?? '') || request.selector).replace(/^flagSetId=/, '')
 }
 
@@ -208,7 +250,7 @@ export async function startFlagdSync(
   const { fromJSON } = await import('@grpc/proto-loader')
   const nested = packageName.split('.').reduceRight<object>((inner, name) => ({ [name]: { nested: inner } }), service)
   const definition = fromJSON({ nested } as Parameters<typeof fromJSON>[0], { defaults: true })
-  const definitions = new FlagdDefinitions(app, logger)
+  const definitions = new FlagdDefinitions(app, { catalog, logger })
   const server = new Server()
   const methods = definition[`${packageName}.FlagSyncService`] as ServiceDefinition
   for (const name of ['SyncFlags', 'FetchAllFlags'])
@@ -222,6 +264,15 @@ export async function startFlagdSync(
       reply(null, { metadata: {} })
     },
   })
+  const rejectRpc = (call: Stream) => void call.emit('error', new SyncError(unimplemented, rpcAdvice))
+  for (const name of rpcServices)
+    server.register(
+      `/${name}/EventStream`,
+      rejectRpc,
+      (bytes: Buffer) => bytes,
+      () => ({ selector: '' }),
+      'serverStream',
+    )
   const credentials = tls ? secureCredentials(tls, logger, experimental) : ServerCredentials.createInsecure()
   const address = host.includes(':') ? `[${host}]` : host
   const bound = await new Promise<number>((resolve, reject) => {

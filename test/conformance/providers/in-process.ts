@@ -7,7 +7,7 @@ const [, host = '', port = ''] = process.argv.slice(2)
 
 // The default deadline of 0.5 s is too short for a busy machine.
 const options = { host, port: Number(port), resolverType: 'in-process', deadlineMs: 30_000 } as const
-await OpenFeature.setProviderAndWait(new FlagdProvider(options))
+await OpenFeature.setProviderAndWait(new FlagdProvider({ ...options, selector: process.env.FLAGS_API_KEY }))
 const client = OpenFeature.getClient()
 for (let last = ''; ; await delay(10)) {
   const pro = await client.getStringValue('color', 'none', { targetingKey: 'user-7', plan: 'pro' })

@@ -177,3 +177,40 @@ test('a provider needs a key, and a selector with flags', async () => {
     sync.stop()
   }
 })
+
+test('the selector can be an API key, which stays out of the results', async () => {
+  const { app, as, catalog, makeKey } = await createGuardedTestbed()
+  await as(adminKey, 'POST', '/flags?namespace=shop', { key: 'a', environments: { production: { enabled: true } } })
+  const selector = await makeKey({ role: 'evaluate', namespaces: ['shop'], environments: ['production'] })
+  const sync = await startFlagdSync(app, at, { catalog, logger })
+  const scope = 'namespace=shop&environment=production'
+  try {
+    const client = await connect(sync.port, 'keyed', { selector })
+    const results = [await client.getBooleanDetails('a', false), await client.getBooleanDetails('missing', false)]
+    expect(results).toMatchObject([{ value: true }, { errorCode: 'FLAG_NOT_FOUND' }])
+    expect(JSON.stringify(results)).not.toContain(selector)
+    expect((await as(adminKey, 'GET', `/flags/a/reach?${scope}`)).json).toMatchObject({ clients: { unknown: 1 } })
+    await as(adminKey, 'PATCH', `/flags/a?${scope}`, { enabled: false })
+    await expect.poll(() => client.getBooleanValue('a', true), { timeout: 60_000 }).toBe(false)
+  } finally {
+    await OpenFeature.clearProviders()
+    sync.stop()
+  }
+})
+
+test.each([
+  ['without a key', {}, 'set the selector to the key'],
+  ['with an unknown key', { selector: `flags_${'0'.repeat(16)}_${'a'.repeat(43)}` }, 'UNAUTHENTICATED'],
+  ['in RPC mode', { resolverType: 'rpc' }, 'FLAGD_RESOLVER=in-process'],
+])('a provider %s learns why it cannot connect', async (name, options, message) => {
+  const { app, catalog } = await createGuardedTestbed()
+  const sync = await startFlagdSync(app, at, { catalog, logger })
+  // Otherwise, the provider would keep retrying after the test.
+  const fatalStatusCodes = ['UNAUTHENTICATED', 'UNIMPLEMENTED']
+  try {
+    await expect(connect(sync.port, name, { ...options, fatalStatusCodes })).rejects.toThrow(message)
+  } finally {
+    await OpenFeature.clearProviders()
+    sync.stop()
+  }
+})

@@ -4,6 +4,9 @@ import dev.openfeature.contrib.providers.flagd.FlagdProvider;
 import dev.openfeature.sdk.ImmutableContext;
 import dev.openfeature.sdk.OpenFeatureAPI;
 import dev.openfeature.sdk.Value;
+import io.grpc.Metadata;
+import io.grpc.stub.MetadataUtils;
+import java.util.List;
 import java.util.Map;
 
 /** Evaluates in process with flagd's provider for Java, and prints each new result. Arguments: flagd, host, port. */
@@ -12,6 +15,10 @@ class InProcess {
         var options = FlagdOptions.builder().host(arguments[1]).port(Integer.parseInt(arguments[2]));
         // The default deadline of 0.5 s is too short for a busy machine.
         options.resolverType(Config.Resolver.IN_PROCESS).deadline(30_000);
+        var headers = new Metadata();
+        var authorization = Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
+        headers.put(authorization, "Bearer " + System.getenv("FLAGS_API_KEY"));
+        options.clientInterceptors(List.of(MetadataUtils.newAttachHeadersInterceptor(headers)));
         OpenFeatureAPI.getInstance().setProviderAndWait(new FlagdProvider(options.build()));
         var client = OpenFeatureAPI.getInstance().getClient();
         var pro = new ImmutableContext("user-7", Map.of("plan", new Value("pro")));

@@ -2,6 +2,7 @@
 
 in_process.py PROTOCOL HOST PORT, where PROTOCOL is flagd or goff."""
 
+import os
 import sys
 import time
 
@@ -13,13 +14,14 @@ from openfeature.contrib.provider.flagd.config import ResolverType
 from openfeature.evaluation_context import EvaluationContext
 
 protocol, host, port = sys.argv[1:4]
+api_key = os.environ["FLAGS_API_KEY"]
 
 
 def provider():
     if protocol == "flagd":
-        return FlagdProvider(host=host, port=int(port), resolver_type=ResolverType.IN_PROCESS)
+        return FlagdProvider(host=host, port=int(port), resolver_type=ResolverType.IN_PROCESS, selector=api_key)
     # The defaults of two minutes would only prolong the test. Seconds, of which the provider accepts only whole ones.
-    options = {"flag_config_poll_interval_seconds": 1, "data_flush_interval": 100}
+    options = {"api_key": api_key, "flag_config_poll_interval_seconds": 1, "data_flush_interval": 100}
     return GoFeatureFlagProvider(options=GoFeatureFlagOptions(endpoint=f"http://{host}:{port}", **options))
 
 

@@ -13,13 +13,24 @@ import (
 	flagd "github.com/open-feature/go-sdk-contrib/providers/flagd/pkg"
 	goff "github.com/open-feature/go-sdk-contrib/providers/go-feature-flag/pkg"
 	of "github.com/open-feature/go-sdk/openfeature"
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/credentials/insecure"
 )
+
+type apiKey string
+
+func (key apiKey) GetRequestMetadata(context.Context, ...string) (map[string]string, error) {
+	return map[string]string{"authorization": "Bearer " + string(key)}, nil
+}
+
+func (apiKey) RequireTransportSecurity() bool { return false }
 
 func provider(protocol, host, port string) (of.FeatureProvider, error) {
 	if protocol == "goff" {
 		// The defaults of two minutes would only prolong the test.
 		return goff.NewProvider(goff.ProviderOptions{
 			Endpoint:                     "http://" + host + ":" + port,
+			APIKey:                       os.Getenv("FLAGS_API_KEY"),
 			FlagChangePollingInterval:    100 * time.Millisecond,
 			DataCollectorCollectInterval: 100 * time.Millisecond,
 		})
@@ -28,8 +39,13 @@ func provider(protocol, host, port string) (of.FeatureProvider, error) {
 	if err != nil {
 		return nil, err
 	}
+	// These options replace the provider's own, so they must include the transport credentials.
+	credentials := flagd.WithGrpcDialOptionsOverride([]grpc.DialOption{
+		grpc.WithTransportCredentials(insecure.NewCredentials()),
+		grpc.WithPerRPCCredentials(apiKey(os.Getenv("FLAGS_API_KEY"))),
+	})
 	// The default deadline of 0.5 s is too short for a busy machine.
-	return flagd.NewProvider(flagd.WithInProcessResolver(), flagd.WithHost(host), flagd.WithPort(uint16(number)), flagd.WithDeadline(30_000))
+	return flagd.NewProvider(flagd.WithInProcessResolver(), flagd.WithHost(host), flagd.WithPort(uint16(number)), flagd.WithDeadline(30_000), credentials)
 }
 
 func main() {
