@@ -240,3 +240,10 @@ test('a response to ten thousand errors contains the first hundred and the total
   expect((response.json as { errors: unknown[] }).errors).toHaveLength(100)
   expect((await send('GET', '/flags')).json).toEqual({ flags: [] })
 })
+
+test("an enabled feature from Unleash's admin API is not imported as off", async () => {
+  const { importDocument } = await importing()
+  const features = [{ name: 'f', environments: [{ name: 'production', enabled: true }] }]
+  const { status, json } = await importDocument({ version: 2, features })
+  expect([status, JSON.stringify(json)]).toEqual([422, expect.stringContaining('import --from')])
+})

@@ -61,7 +61,24 @@ export function translateUnleash(body: unknown): TranslatedDocument {
     }),
   )
   const isWhole = 'features' in document || document.events.some(({ type }) => type === 'hydration')
-  return { ...translated, warnings: isWhole ? warnings : [onlyChanges, ...warnings] }
+  const faults = [...translated.faults, ...findOverviewFeatures(body)]
+  return { ...translated, faults, warnings: isWhole ? warnings : [onlyChanges, ...warnings] }
+}
+
+/**
+ * Unleash's admin API lists where each feature is enabled, but can omit the strategies that say for whom. Importing
+ * such a feature would turn it off for everyone.
+ */
+function findOverviewFeatures(body: unknown): readonly InputIssue[] {
+  const features: readonly unknown[] = isObject(body) && Array.isArray(body.features) ? body.features : []
+  const isEnabled = (holder: unknown) => isObject(holder) && holder.enabled === true
+  const message =
+    "come from Unleash's admin API, and the feature would be imported as off. Use flags-mesh import --from URL, or a file exported from Unleash's dashboard"
+  return features.flatMap((feature, index) =>
+    isObject(feature) && !isEnabled(feature) && Object.values(feature.environments ?? {}).some(isEnabled)
+      ? { path: `features[${index}].environments`, message }
+      : [],
+  )
 }
 
 const onlyChanges: Warning = {
