@@ -5,6 +5,7 @@ import { printable } from '../../base/text/printable.ts'
 import { personPrefix } from '../../catalog/audit-log/log-entry.ts'
 import { CommandError } from '../../cli/command-error.ts'
 import { pathOf } from '../../cli/connection/api-client.ts'
+import { describeSearch } from '../../cli/connection/describe-search.ts'
 import {
   addConnectionOptions,
   parseCount,
@@ -49,7 +50,10 @@ export function addProtectCommand(program: Command, start: Start): void {
       if (environment === undefined) {
         if (remove || approvals !== undefined) throw new UsageError('Name the environment, such as production.')
         const response = await api.request({ method: 'GET', path: '/protections', query: { namespace } })
-        return print(response, () => protectionsTable((response as { protections: readonly Protection[] }).protections))
+        const { protections } = response as ProtectionList
+        const searched =
+          protections.length === 0 ? await describeSearch({ api, namespace }, { covers: 'namespaces' }) : ''
+        return print(response, () => protectionsTable(protections) + searched)
       }
       if (approvals === 0)
         throw new CommandError('--approvals must be at least 1. To require no approval, use --remove.')
@@ -76,7 +80,9 @@ export function addProposalCommands(program: Command, start: Start): void {
   ).action(
     start(async ({ api, print, namespace }) => {
       const response = await api.request({ method: 'GET', path: '/proposals', query: { namespace } })
-      await print(response, () => proposalsTable((response as { proposals: readonly Proposal[] }).proposals))
+      const open = (response as { proposals: readonly Proposal[] }).proposals
+      const searched = open.length === 0 ? await describeSearch({ api, namespace }, { covers: 'namespaces' }) : ''
+      await print(response, () => proposalsTable(open) + searched)
     }),
   )
 

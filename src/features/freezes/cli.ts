@@ -1,5 +1,6 @@
 import type { Command } from 'commander'
 import { pathOf } from '../../cli/connection/api-client.ts'
+import { describeSearch } from '../../cli/connection/describe-search.ts'
 import { addConnectionOptions, reasonOption, type Start } from '../../cli/connection/session.ts'
 import { parseTime } from '../../cli/input/time-options.ts'
 import { restrictedPlace } from '../../cli/output/change-text.ts'
@@ -30,7 +31,9 @@ export function addFreezeCommand(program: Command, start: Start): void {
       if (environment === undefined) {
         if (remove || until !== undefined) throw new UsageError('Name the environment, such as production.')
         const response = await api.request({ method: 'GET', path: '/freezes', query: { namespace } })
-        return print(response, () => tableOf((response as { freezes: readonly Freeze[] }).freezes))
+        const { freezes } = response as { freezes: readonly Freeze[] }
+        const searched = freezes.length === 0 ? await describeSearch({ api, namespace }, { covers: 'namespaces' }) : ''
+        return print(response, () => tableOf(freezes) + searched)
       }
       const target = { path: pathOf('freezes', environment), query: { namespace, reason } }
       if (remove) {

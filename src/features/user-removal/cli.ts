@@ -3,6 +3,7 @@ import { parseList } from '../../base/text/list-text.ts'
 import { printable } from '../../base/text/printable.ts'
 import { CommandError } from '../../cli/command-error.ts'
 import { pathOf } from '../../cli/connection/api-client.ts'
+import { describeSearch } from '../../cli/connection/describe-search.ts'
 import { readAvailable } from '../../cli/connection/read-optional.ts'
 import { addConnectionOptions, reasonOption, type Session, type Start } from '../../cli/connection/session.ts'
 import { confirmed } from '../../cli/input/confirm.ts'
@@ -42,7 +43,10 @@ export function addUserCommand(program: Command, start: Start): void {
       const removable = places.filter(({ isRemovable }) => isRemovable)
       if (!remove || removable.length === 0) {
         const isLeft = remove && places.length > 0
-        await print({ places }, () => (isLeft ? `Nothing was removed. ${byHand(id, places)}` : tableOf(id, places)))
+        const searched = places.length === 0 ? await describeSearch(session, { covers: 'namespaces' }) : ''
+        await print({ places }, () =>
+          isLeft ? `Nothing was removed. ${byHand(id, places)}` : tableOf(id, places) + searched,
+        )
         return checkRemoved(user, remove ? places : [])
       }
       terminal.err(tableOf(id, removable))

@@ -6,6 +6,7 @@ import type { FlagDefinition } from '../../../evaluation/model/model.ts'
 import { stepsMs } from '../../../evaluation/model/served.ts'
 import type { ApiResponse } from '../../../schemas/responses.ts'
 import type { ApiClient } from '../../connection/api-client.ts'
+import { describeSearch } from '../../connection/describe-search.ts'
 import { warnOfUnknownEnvironment } from '../../connection/read-environments.ts'
 import { readNodeNames } from '../../connection/read-node-names.ts'
 import { addConnectionOptions, type Start } from '../../connection/session.ts'
@@ -57,7 +58,10 @@ export function addAuditCommands(program: Command, start: Start): void {
       const empty = isFiltered
         ? 'No matching changes.'
         : 'Nothing has changed yet. Create a flag: flags-mesh create KEY'
-      await print({ entries }, () => (entries.length > 0 ? tableOf(entries, nameOf, terminal.columns) : `${empty}\n`))
+      const searched = entries.length === 0 ? await describeSearch(session, { covers: 'namespaces', environment }) : ''
+      await print({ entries }, () =>
+        entries.length > 0 ? tableOf(entries, nameOf, terminal.columns) : `${empty}\n${searched}`,
+      )
       if (hasMore) warn(`these are the newest ${limit} changes: for earlier ones, set --limit or --to`)
     }),
   )

@@ -25,6 +25,12 @@ export const findFlags = readingTool({
       state: stateOf(flag),
       lastEvaluatedAt: lastUses.get(flag.key) ?? null,
     }))
+    if (shown.length === 0)
+      return {
+        total,
+        advice: `Searched only ${namespace ? `the namespace ${namespace}` : 'your default namespace'}. Set namespace to search another.`,
+        flags: shown,
+      }
     const advice = Number(total) > shown.length ? 'Add words to see the others.' : undefined
     return { total, advice, flags: shown }
   },
