@@ -19,6 +19,11 @@ export function sdkUse(...parts: readonly [format?: string, namespace?: string, 
   return ['sdk', ...parts, ...(parts.length < 3 ? [''] : [])].join('|')
 }
 
+/** Like `sdkUse`, for SDKs that send usage reports. */
+export function sdkReport(...parts: Parameters<typeof sdkUse>): string {
+  return `report|${sdkUse(...parts)}`
+}
+
 /** Returns the ids of the API keys that were used at this node, with the wall clock of their last use. */
 export type KeyUseSource = () => Iterable<readonly [id: string, lastUsedMs: number]>
 

@@ -9,7 +9,10 @@ export interface RealNode {
 }
 
 /** Starts a complete node without peers and without a disk, on free loopback ports. `more` are further options. */
-export async function startRealNode(more: Readonly<Record<string, string>> = {}): Promise<RealNode> {
+export async function startRealNode(
+  more: Readonly<Record<string, string>> = {},
+  env: NodeJS.ProcessEnv = {},
+): Promise<RealNode> {
   const options = {
     '--port': '0',
     '--mesh-port': '0',
@@ -18,7 +21,7 @@ export async function startRealNode(more: Readonly<Record<string, string>> = {})
     '--log-level': 'silent',
     ...more,
   }
-  const node = await startNode(readConfig(Object.entries(options).flat(), {}))
+  const node = await startNode(readConfig(Object.entries(options).flat(), env))
   // Registered first, so it runs after the clients are closed. Some clients end their process if the server stops
   // first.
   onTestFinished(async () => {

@@ -8,13 +8,13 @@ import { exposureEvent } from '../../evaluation/model/names.ts'
 import { readingUnleash } from '../../http/access/access.ts'
 import { scopeOfRequest } from '../../http/access/scope.ts'
 import { clientLabel } from '../../http/access/sender.ts'
-import { countReported } from '../../http/compat/count-reported.ts'
+import { countReported, noteReport } from '../../http/compat/count-reported.ts'
 import { vendorQuery } from '../../http/compat/scope-query.ts'
 import { checkContext } from '../../http/evaluation/context.ts'
 import type { RouteServices } from '../../http/services.ts'
 import type { App } from '../../http/types.ts'
 
-export type CollectorDeps = Pick<RouteServices, 'catalog' | 'events' | 'meter' | 'outcomes'>
+export type CollectorDeps = Pick<RouteServices, 'catalog' | 'events' | 'keyUses' | 'meter' | 'outcomes'>
 
 const body = z.looseObject({ events: z.array(z.unknown()).nullish() })
 
@@ -55,6 +55,7 @@ export function collectorRoute(app: App, deps: CollectorDeps): void {
     bodyLimit: collectedBytesMax,
     async handler(request, reply) {
       const scope = scopeOfRequest(request)
+      noteReport(deps, 'goff', scope)
       const sent = request.body.events ?? []
       const counts = new Map<string, Map<string, number>>()
       const batch: TrackedOutcome[] = []

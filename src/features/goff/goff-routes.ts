@@ -11,7 +11,16 @@ export async function goffRoutes(
   app: App,
   deps: Pick<
     RouteServices,
-    'catalog' | 'documents' | 'events' | 'logger' | 'meter' | 'node' | 'outcomes' | 'sdkUses' | 'translations'
+    | 'catalog'
+    | 'documents'
+    | 'events'
+    | 'keyUses'
+    | 'logger'
+    | 'meter'
+    | 'node'
+    | 'outcomes'
+    | 'sdkUses'
+    | 'translations'
   >,
 ): Promise<void> {
   await app.register(

@@ -9,7 +9,7 @@ import type { Json } from '../../evaluation/model/model.ts'
 import type { Access } from '../../http/access/access.ts'
 import { scopeOfRequest } from '../../http/access/scope.ts'
 import { clientLabel } from '../../http/access/sender.ts'
-import { countReported } from '../../http/compat/count-reported.ts'
+import { countReported, noteReport } from '../../http/compat/count-reported.ts'
 import { vendorQuery } from '../../http/compat/scope-query.ts'
 import { RecentBatches } from '../../http/evaluation/repeated-reports.ts'
 import { prepareOutcomes, type SentOutcome } from '../../http/evaluation/tracked-events.ts'
@@ -57,7 +57,10 @@ function summaryOf(events: readonly Readonly<Record<string, unknown>>[]): Map<st
 /** A UUID, which is the same if an SDK sends a batch again. */
 const idCharactersMax = 64
 
-export type EventDeps = Pick<RouteServices, 'catalog' | 'claim' | 'events' | 'logger' | 'meter' | 'outcomes'>
+export type EventDeps = Pick<
+  RouteServices,
+  'catalog' | 'claim' | 'events' | 'keyUses' | 'logger' | 'meter' | 'outcomes'
+>
 
 /**
  * Adds the routes at which SDKs report events. Evaluation counts are usage. The others are exposures and outcomes as in
@@ -106,6 +109,7 @@ export function eventRoutes(app: App, urls: readonly string[], access: Access, d
       schema: { querystring: vendorQuery, body: z.unknown() },
       async handler(request, reply) {
         const scope = scopeOfRequest(request)
+        noteReport(deps, 'launchdarkly', scope)
         const events = [request.body].flat().filter(isObject)
         const variationsOf = (key: string) => deps.catalog.ruleset.flag(scope.namespace, key)?.variations ?? {}
         // The SDK for PHP sends each evaluation as an event, and no summary.

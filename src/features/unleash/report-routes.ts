@@ -18,6 +18,7 @@ import { resultOfVariation } from './model/variant-result.ts'
 export interface UnleashReportDeps extends CountDeps {
   /** The access of the API whose clients report. */
   readonly access: Access
+  readonly onReport?: (scope: Scope) => void
 }
 
 interface Counts {
@@ -45,9 +46,12 @@ const toggles = z.custom<Readonly<Record<string, Counts>>>(
 const metricsBody = z.looseObject({ bucket: z.looseObject({ toggles }).nullish() })
 
 /** Adds the routes for reports of Unleash's SDKs: registrations, and evaluation counts, which count as usage. */
-export function unleashReportRoutes(app: App, { access, catalog, meter }: UnleashReportDeps): void {
+export function unleashReportRoutes(app: App, { access, catalog, meter, onReport }: UnleashReportDeps): void {
   const config = { access, client: 'Unleash SDK', reports: true, undocumented: 'for the SDKs of Unleash' } as const
-  const accepted = (reply: FastifyReply) => reply.code(202).send()
+  const accepted = (reply: FastifyReply) => {
+    onReport?.(scopeOfRequest(reply.request))
+    return reply.code(202).send()
+  }
 
   app.route({
     method: 'POST',

@@ -1,4 +1,5 @@
 import { evaluatingOfrep, readingUnleash } from '../../http/access/access.ts'
+import { noteReport } from '../../http/compat/count-reported.ts'
 import { allowBrowsers, handlePreflights } from '../../http/server/allow-browsers.ts'
 import type { RouteServices } from '../../http/services.ts'
 import type { App } from '../../http/types.ts'
@@ -12,7 +13,11 @@ export async function unleashRoutes(app: App, deps: RouteServices): Promise<void
   await app.register(
     async (scope: App) => {
       unleashClientRoutes(scope, deps)
-      unleashReportRoutes(scope, { ...deps, access: readingUnleash })
+      unleashReportRoutes(scope, {
+        ...deps,
+        access: readingUnleash,
+        onReport: (reported) => noteReport(deps, 'unleash', reported),
+      })
     },
     { prefix: '/api/client' },
   )

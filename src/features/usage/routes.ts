@@ -18,6 +18,7 @@ import { flagUsage } from './model/flag-usage.ts'
 import type { Usage } from './model/usage.ts'
 import { allUsageResponse, environmentUsageResponse, flagUsageResponse, staleFlagsResponse } from './schemas.ts'
 import { staleReport } from './stale-report.ts'
+import { listUncountedSdks } from './uncounted-sdks.ts'
 
 const hourMs = 3_600_000
 const weekMs = 604_800_000
@@ -85,7 +86,7 @@ function environmentUsageRoute(app: App, { catalog: { ruleset }, usage }: UsageD
   })
 }
 
-function flagUsageRoute(app: App, { catalog: { ruleset }, meter, usage }: UsageDeps): void {
+function flagUsageRoute(app: App, { catalog: { ruleset }, keyUses, meter, usage }: UsageDeps): void {
   app.route({
     method: 'GET',
     url: '/flags/:key/usage',
@@ -115,6 +116,11 @@ function flagUsageRoute(app: App, { catalog: { ruleset }, meter, usage }: UsageD
       const { evaluations, isPartial, lastEvaluatedMs, counts, clients, services } = await yieldEvery(
         flagUsage(usage, now, query),
       )
+      const uncounted = listUncountedSdks(
+        keyUses,
+        ruleset,
+        (scope) => scope.namespace === namespace && includesAll(query.environments, [scope.environment]),
+      )
       return {
         namespace,
         key: flag,
@@ -127,13 +133,14 @@ function flagUsageRoute(app: App, { catalog: { ruleset }, meter, usage }: UsageD
           from === undefined || to === undefined ? part : { from: timeOf(from), to: timeOf(to), ...part },
         ),
         clients,
+        ...(uncounted.length > 0 && { uncounted }),
         ...(request.permissions.authors && services.length > 0 && { services }),
       }
     },
   })
 }
 
-function allUsageRoute(app: App, { catalog: { ruleset }, usage }: UsageDeps): void {
+function allUsageRoute(app: App, { catalog: { ruleset }, keyUses, usage }: UsageDeps): void {
   app.route({
     method: 'GET',
     url: '/usage',
@@ -160,11 +167,13 @@ function allUsageRoute(app: App, { catalog: { ruleset }, usage }: UsageDeps): vo
           request.permissions.seesScope(cell),
       }
       const { isPartial, countedSinceMs, flags, missed } = await yieldEvery(allUsage(usage, now, query))
+      const uncounted = listUncountedSdks(keyUses, ruleset, query.wants)
       return {
         from: timeOf(fromMs),
         to: timeOf(now.wallMs),
         partial: isPartial || undefined,
         countedSince: timeOf(countedSinceMs),
+        ...(uncounted.length > 0 && { uncounted }),
         flags: [...flags.values()]
           .filter(({ namespace, key }) => ruleset.flag(namespace, key) !== undefined)
           .map(({ namespace, key, evaluations, lastEvaluatedMs, hours }) => ({

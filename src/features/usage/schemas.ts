@@ -8,6 +8,9 @@ import { environment } from '../../schemas/environments.ts'
 const services = () =>
   z.array(z.string()).optional().describe('Names of the API keys that evaluated the flag. Omitted if there are none')
 
+const uncounted = () =>
+  z.array(z.string()).optional().describe('SDKs that can read flags without reporting it. Omitted if there are none')
+
 const partialCount = () =>
   z.object({
     variation: z.string().optional(),
@@ -36,6 +39,7 @@ export const flagUsageResponse = () =>
     counts: z.array(partialCount()),
     clients: z.array(z.string()).describe('Clients that evaluated the flag, from the header User-Agent'),
     services: services(),
+    uncounted: uncounted(),
   })
 const partial = () =>
   z
@@ -51,6 +55,7 @@ export const allUsageResponse = () =>
     from: instant,
     to: instant,
     countedSince: instant,
+    uncounted: uncounted(),
     flags: z.array(
       z.object({
         namespace: z.string(),
@@ -98,7 +103,10 @@ const staleFlag = () =>
         services: services(),
       })
       .describe('Flags and segments that refer to the flag, and clients that evaluate it'),
-    removable: z.boolean().describe('True if nothing refers to the flag, and 7 days of counts show no evaluation'),
+    uncounted: uncounted(),
+    removable: z
+      .boolean()
+      .describe('True if nothing refers to the flag, and 7 days of complete counts show no evaluation'),
   })
 
 export const staleFlagsResponse = () =>

@@ -1,7 +1,7 @@
 import { nodeTime } from '../../base/node-time.ts'
 import { forEachYielding, yieldEvery } from '../../base/pauses/yield-every.ts'
 import type { Catalog } from '../../catalog/ports.ts'
-import { type KeyUses, sdkUse } from '../../counters/key-uses.ts'
+import type { KeyUses } from '../../counters/key-uses.ts'
 import { scheduledInstants } from '../../evaluation/compile/time/scheduled-instants.ts'
 import { namedFlags } from '../../evaluation/model/dependents.ts'
 import type { Flag } from '../../evaluation/model/model.ts'
@@ -13,6 +13,7 @@ import { clientsOf } from './model/clients.ts'
 import { decidingEnvironments, releasedVariation } from './model/finished-flags.ts'
 import { soleVariation, staleReasons } from './model/stale-flags.ts'
 import type { Usage } from './model/usage.ts'
+import { listUncountedSdks } from './uncounted-sdks.ts'
 
 const dayMs = 86_400_000
 /** Days without evaluations after which a service no longer uses a flag. They include weekly jobs. */
@@ -44,9 +45,9 @@ export async function staleReport(
   const flags: NonNullable<ReturnType<Judge['stale']>>[] = []
   const finished: NonNullable<ReturnType<Judge['finished']>>[] = []
   for (const namespace of namespaces) {
-    // Their protocol has no reports, so the flags that they evaluate look unused.
-    const hasFlagd = keyUses && keyUses.startingWith(sdkUse('flagd', namespace)).length > 0
-    const uncounted = hasFlagd ? ['providers of flagd (not counted)'] : []
+    const uncounted = keyUses
+      ? listUncountedSdks(keyUses, catalog.ruleset, (scope) => scope.namespace === namespace)
+      : []
     const judge = judgeIn(catalog, namespace, { used, recent, uncounted, days, nowMs: now.wallMs })
     await forEachYielding(catalog.ruleset.flags(namespace), (flag) => {
       const [stale, released] = [judge.stale(flag), judge.finished(flag)]
@@ -96,7 +97,17 @@ function judgeIn({ ruleset }: Catalog, namespace: string, { used, recent, uncoun
       ...(services.length > 0 && { services: [...services, ...uncounted] }),
     }
     const removable = isUnused(flag) && flags.length + segments.length + uncounted.length === 0
-    return { namespace, key, lastEvaluatedAt, owner, lifecycle, expectedUntil, blockedBy, removable }
+    return {
+      namespace,
+      key,
+      lastEvaluatedAt,
+      owner,
+      lifecycle,
+      expectedUntil,
+      blockedBy,
+      removable,
+      ...(uncounted.length > 0 && { uncounted }),
+    }
   }
 
   return {

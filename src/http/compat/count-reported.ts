@@ -1,4 +1,7 @@
+import type { DocumentFormat } from '../../base/document-formats.ts'
+import { nodeTime } from '../../base/node-time.ts'
 import type { Scope } from '../../base/scope.ts'
+import { sdkReport } from '../../counters/key-uses.ts'
 import type { Json } from '../../evaluation/model/model.ts'
 import type { RouteServices } from '../services.ts'
 
@@ -28,4 +31,15 @@ export function countReported(
   }
   for (const [variation, times] of timesOf(definition.variations))
     if (times > 0) meter.countReported(flag, { variation, reason: 'TARGETING_MATCH' }, times, userAgent)
+}
+
+/** Records that a vendor's SDKs send reports, which decides whether a flag without counts is really unused. */
+export function noteReport(
+  { catalog: { ruleset }, keyUses }: Pick<RouteServices, 'catalog' | 'keyUses'>,
+  format: DocumentFormat,
+  { namespace, environment }: Scope,
+): void {
+  // Clients can invent namespaces and environments.
+  if (ruleset.isUsed(namespace))
+    keyUses.note(sdkReport(format, namespace, ruleset.environment(namespace, environment)), nodeTime.wallMs())
 }

@@ -23,7 +23,7 @@ export interface ConnectedClient {
 }
 
 /** Connects a client to a node, and closes it after the test. */
-export type Connect = (url: string, flagdPort?: number) => Promise<ConnectedClient>
+export type Connect = (url: string, flagdPort?: number, key?: string) => Promise<ConnectedClient>
 
 const localWith =
   (options: object): Connect =>
@@ -85,8 +85,8 @@ const newer = (dataSourceOptionsType: string) => ({ dataSystem: { dataSource: { 
 
 const launchDarkly =
   (options: object): Connect =>
-  async (url) => {
-    const client = await connectServerSdk(`${url}/ld`, 'none', options)
+  async (url, _port, sdkKey = 'none') => {
+    const client = await connectServerSdk(`${url}/ld`, sdkKey, options)
     onTestFinished(() => client.close())
     return {
       evaluate: (flag, key) => client.variation(flag, { kind: 'user', key }, false),
@@ -121,21 +121,21 @@ function pageOf(
   }
 }
 
-const launchDarklyWeb: Connect = async (url) => {
+const launchDarklyWeb: Connect = async (url, _port, id = 'any') => {
   onTestFinished(openPage())
   const addresses = { baseUrl: `${url}/ld`, streamUrl: `${url}/ld`, eventsUrl: `${url}/ld` }
   const options = { ...addresses, eventCapacity: capacity, logger: silent }
-  const client = initialize('any', { kind: 'user', key: 'user-0' }, options)
+  const client = initialize(id, { kind: 'user', key: 'user-0' }, options)
   onTestFinished(() => client.close())
   await client.waitForInitialization(60)
   return pageOf(client, (user) => client.identify(user))
 }
 
-const launchDarklyNewerWeb: Connect = async (url) => {
+const launchDarklyNewerWeb: Connect = async (url, _port, id = 'any') => {
   onTestFinished(openPage())
   const addresses = { baseUri: `${url}/ld`, streamUri: `${url}/ld`, eventsUri: `${url}/ld` }
   const options = { ...addresses, capacity, logger: silent, diagnosticOptOut: true }
-  const client = createClient('any', { kind: 'user', key: 'user-0' }, options)
+  const client = createClient(id, { kind: 'user', key: 'user-0' }, options)
   onTestFinished(() => client.close())
   client.start()
   await client.waitForInitialization({ timeout: 60 })
@@ -169,8 +169,8 @@ const ofrepWeb: Connect = async (baseUrl) => {
   }
 }
 
-export const unleash: Connect = async (url) => {
-  const sdk = await connectSdk(url)
+export const unleash: Connect = async (url, _port, key = 'none') => {
+  const sdk = await connectSdk(url, { headers: { Authorization: key } })
   onTestFinished(() => sdk.destroy())
   return {
     evaluate: (flag, userId) => sdk.isEnabled(flag, { userId }),
@@ -179,10 +179,10 @@ export const unleash: Connect = async (url) => {
   }
 }
 
-const unleashWeb: Connect = async (url) => {
+const unleashWeb: Connect = async (url, _port, clientKey = 'none') => {
   const client = new UnleashClient({
     url: `${url}/api/frontend`,
-    clientKey: 'none',
+    clientKey,
     appName: 'shop',
     // The test fetches and reports when it needs to.
     metricsIntervalInitial: 0,

@@ -10,20 +10,29 @@ interface Usage {
   readonly counts: readonly { readonly environment: string }[]
   readonly clients: readonly string[]
   readonly services?: readonly string[]
+  readonly uncounted?: readonly string[]
+}
+
+interface Overview extends Pick<Usage, 'uncounted'> {
+  readonly flags: readonly { readonly key: string; readonly evaluations: number }[]
 }
 
 /** Flags with a warning of their own. Each takes a request that reads all counts. */
 const detailedMax = 5
 const dayMs = 86_400_000
 
-/** Returns a warning for each flag that services have evaluated in the last day. */
+/** Returns a warning for each flag that services have evaluated in the last day, and one if the counts are incomplete. */
 export async function usageWarnings(session: Session, keys: readonly string[]): Promise<readonly string[]> {
   const { namespace } = session
-  const used = keys.length > detailedMax ? await usedKeys(session, keys) : keys
+  const overview = keys.length > detailedMax ? await readOverview(session) : undefined
+  const used =
+    overview?.flags.flatMap(({ key, evaluations }) => (evaluations > 0 && keys.includes(key) ? key : [])) ?? keys
+  let uncounted = overview?.uncounted
   const query = { namespace, by: 'environment', from: new Date(clusterNow() - dayMs).toISOString() }
   const warnings: string[] = []
   for (const key of used.slice(0, detailedMax)) {
     const usage = await readOptional<Usage>(session, `the usage of ${key}`, pathOf('flags', key, 'usage'), query)
+    uncounted ??= usage?.uncounted
     if (!usage?.evaluations) continue
     const { evaluations, counts, clients, services = clients } = usage
     const places = listed(counts.map(({ environment }) => environment))
@@ -33,12 +42,15 @@ export async function usageWarnings(session: Session, keys: readonly string[]): 
     )
   }
   const others = used.slice(detailedMax)
-  return others.length > 0 ? [...warnings, `also in use: ${others.join(', ')}`] : warnings
+  if (others.length > 0) warnings.push(`also in use: ${others.join(', ')}`)
+  if (uncounted)
+    warnings.push(
+      `${keys.length === 1 ? keys[0] : 'these flags'} may be in use by ${listed(uncounted)}. Search your code to be sure`,
+    )
+  return warnings
 }
 
-async function usedKeys(session: Session, keys: readonly string[]): Promise<readonly string[]> {
+async function readOverview(session: Session): Promise<Overview> {
   const namespace = await resolveNamespace(session)
-  type Day = { readonly flags: readonly { readonly key: string; readonly evaluations: number }[] }
-  const { flags = [] } = (await readOptional<Day>(session, 'which flags are in use', '/usage', { namespace })) ?? {}
-  return flags.filter(({ key, evaluations }) => evaluations > 0 && keys.includes(key)).map(({ key }) => key)
+  return (await readOptional<Overview>(session, 'which flags are in use', '/usage', { namespace })) ?? { flags: [] }
 }

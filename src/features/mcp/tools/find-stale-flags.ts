@@ -12,6 +12,7 @@ interface StaleFlag {
   /** The variation that all users received. */
   readonly variation?: string
   readonly lastEvaluatedAt: string | null
+  readonly uncounted?: readonly string[]
 }
 
 const shownMax = 20
@@ -71,7 +72,9 @@ function spellings(key: string): string[] {
   return [...new Set([key, camel, words.join('_').toUpperCase()])]
 }
 
-function adviceFor({ reasons, lastEvaluatedAt }: StaleFlag, value: unknown): string {
+function adviceFor({ reasons, lastEvaluatedAt, uncounted }: StaleFlag, value: unknown): string {
+  if (uncounted)
+    return 'Some SDKs do not report what they read, so the counts are incomplete. Ask the owner before you remove any code.'
   if (value !== undefined)
     return `Keep the code for the value ${JSON.stringify(value)}. Delete the check and the code for other values.`
   if (reasons.includes('unused')) {

@@ -2,6 +2,7 @@ import type { Command } from 'commander'
 import { clusterNow } from '../../../base/cluster-clock.ts'
 import { shellWord } from '../../../base/text/shell-word.ts'
 import { CommandError } from '../../../cli/command-error.ts'
+import { describeSearch } from '../../../cli/connection/describe-search.ts'
 import { addConnectionOptions, type Start, scopeOptions } from '../../../cli/connection/session.ts'
 import { lastEvaluated } from '../../../cli/output/ago.ts'
 import { formatTable } from '../../../cli/output/table.ts'
@@ -37,7 +38,9 @@ export function addStaleCommand(program: Command, start: Start): void {
         query: { namespace, days },
       })) as StaleReport
       const find = source && searchSource(stale, source)
-      await print(find ? withSource(stale, find) : stale, () => describe(stale, find))
+      const searched =
+        listStale(stale).length === 0 ? await describeSearch({ api, namespace }, { covers: 'namespaces' }) : ''
+      await print(find ? withSource(stale, find) : stale, () => describe(stale, find) + searched)
       const { length } = stale.flags
       if (fail && length > 0) throw new CommandError(length === 1 ? '1 flag is stale.' : `${length} flags are stale.`)
     }),
@@ -71,7 +74,7 @@ function describe(report: StaleReport, find: FindSource | undefined): string {
   const rows = listStale(report).map((flag) => [
     flag.namespace === 'default' ? flag.key : `${flag.namespace} ${flag.key}`,
     flag.reasons.map((reason) => sentenceOf(reason, days, flag)).join('; '),
-    flag.lastEvaluatedAt === null ? 'never' : lastEvaluated(flag.lastEvaluatedAt),
+    flag.lastEvaluatedAt === null ? (flag.uncounted ? 'unknown' : 'never') : lastEvaluated(flag.lastEvaluatedAt),
     flag.owner ?? '',
     usersOf(flag.blockedBy),
     ...(find ? [sourceText(find(flag.key))] : []),
@@ -90,6 +93,9 @@ function describe(report: StaleReport, find: FindSource | undefined): string {
   const isYoung = Date.parse(countedSince) > clusterNow() - days * 86_400_000
   const notice = [
     isYoung ? `Evaluations have been counted only since ${countedSince}. Try a lower --days.\n` : '',
+    !isYoung && listStale(report).some(({ lastEvaluatedAt, uncounted }) => !lastEvaluatedAt && !uncounted)
+      ? `"never" only covers the counts since ${countedSince}, and at most 90 days.\n`
+      : '',
     skipped ? `Not checked: ${skipped.join(', ')}. That takes read access to every environment there.\n` : '',
   ].join('')
   if (partial)
@@ -104,19 +110,24 @@ function usersOf({ flags, segments, clients, services = clients }: StaleFlag['bl
 }
 
 function adviseNextStep(
-  { namespace, key, blockedBy, lastEvaluatedAt, removable }: ListedFlag,
+  { namespace, key, blockedBy, lastEvaluatedAt, removable, uncounted }: ListedFlag,
   source: readonly SourceReference[] = [],
 ): string {
   if (removable && source.length === 0)
     return `flags-mesh delete ${shellWord(key)}${scopeOptions({ namespace, environment: undefined })}`
+  if (uncounted && !lastEvaluatedAt && source.length === 0) return 'check whether any code still reads it'
   return source.length > 0 || lastEvaluatedAt || usersOf(blockedBy)
     ? 'remove its uses'
     : 'wait for 7 days of usage data'
 }
 
-function sentenceOf(reason: string, days: number, flag: Pick<ListedFlag, 'variation' | 'expectedUntil'>): string {
+function sentenceOf(
+  reason: string,
+  days: number,
+  flag: Pick<ListedFlag, 'variation' | 'expectedUntil' | 'uncounted'>,
+): string {
   if (reason === 'finished') return 'release finished'
-  if (reason === 'unused') return `no evaluations in ${days} days`
+  if (reason === 'unused') return `no evaluations ${flag.uncounted ? 'reported ' : ''}in ${days} days`
   if (reason === 'oneSided') return `"${flag.variation}" for all users in ${days} days`
   return `expected removal on ${flag.expectedUntil}`
 }

@@ -13,29 +13,34 @@ const dayMs = 86_400_000
 
 /** `usage KEY`: shows the evaluations of a flag. */
 export function addUsageCommand(program: Command, start: Start): void {
-  const usage = program
+  const command = program
     .command('usage')
     .description('show how often a flag was evaluated, with which results and by which services')
     .argument('<key>', 'flag key')
     .option('--days <number>', 'period to report on', parseCount, 7)
-  addConnectionOptions(usage, 'namespace', 'environments').action(
+  addConnectionOptions(command, 'namespace', 'environments').action(
     start(async ({ api, namespace, environment, print }, key: string, { days }: { readonly days: number }) => {
       const path = pathOf('flags', key, 'usage')
       if (days === 0) throw new UsageError('--days must be at least 1.')
       await api.readClock()
       const from = new Date(Math.max(0, clusterNow() - days * dayMs)).toISOString()
       const response = await api.request({ method: 'GET', path, query: { namespace, environment, from } })
-      await print(response, () => describeUsage(response as FlagUsage, days))
+      const usage = response as FlagUsage
+      const isNarrow = usage.evaluations === 0 && environment !== undefined
+      const searched = isNarrow ? `Searched only the environment ${printable(environment)}.\n` : ''
+      await print(usage, () => describeUsage(usage, days) + searched)
     }),
   )
 }
 
 function describeUsage(
-  { evaluations, partial, lastEvaluatedAt, counts, clients, services = clients }: FlagUsage,
+  { evaluations, partial, lastEvaluatedAt, counts, clients, services = clients, uncounted }: FlagUsage,
   days: number,
 ): string {
   const notice = partial ? `${partialNotice}\n` : ''
-  if (evaluations === 0) return notice || `No evaluations in ${days === 1 ? '1 day' : `${days} days`}.\n`
+  const others = uncounted ? `The flag may be in use by ${printable(uncounted.join(', '))}.\n` : ''
+  const none = `No evaluations ${uncounted ? 'reported ' : ''}in ${days === 1 ? '1 day' : `${days} days`}.\n`
+  if (evaluations === 0) return (notice || none) + others
   const rows = counts.map(({ variation, count }) => [
     variation || '(none)',
     String(count),
@@ -43,5 +48,5 @@ function describeUsage(
   ])
   const last = lastEvaluatedAt === null ? '' : `Last evaluated ${lastEvaluated(lastEvaluatedAt)}`
   const by = services.length > 0 ? `, by ${printable(services.join(', '))}` : ''
-  return `${formatTable([['VARIATION', 'EVALUATIONS', 'SHARE'], ...rows])}${last}${by}.\n${notice}`
+  return `${formatTable([['VARIATION', 'EVALUATIONS', 'SHARE'], ...rows])}${last}${by}.\n${notice}${others}`
 }

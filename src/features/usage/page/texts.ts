@@ -13,7 +13,8 @@ export const usageTexts = {
   byDay: 'Evaluations by day',
   total: 'total',
   emptyHeading: (environment: string) => `No evaluations in ${environment}`,
-  emptyText: 'Evaluations from SDKs and other nodes can take a minute or more to appear.',
+  emptyText:
+    'Evaluations from SDKs and other nodes can take a minute or more to appear. Some third-party SDKs do not report all of theirs.',
 } as const
 
 /** The screen of stale flags. */
@@ -28,7 +29,7 @@ export const staleTexts = {
   unobserved: 'Needs 7 days without use',
   finished: 'Release finished',
   lastAsked: 'Last evaluated',
-  notSince: (time: string) => `Never (data since ${time})`,
+  notSince: (time: string) => `None counted since ${time}`,
   remove: (key: string) => `Delete ${key}`,
   blockedBy: 'Blocked by',
   nothing: '–',

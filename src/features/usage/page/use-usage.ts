@@ -14,7 +14,11 @@ const staleDays = 30
 export const useDay: UsageSource['useDay'] = (environment) => {
   const query = { namespace: namespace.value, environment, hours: 24 }
   const { body, problem } = useResponse<AllUsage>('/usage', query, Math.floor(now.value / minuteMs))
-  return { body: body && new Map(body.flags.map(({ key, hours }) => [key, hours])), problem, partial: body?.partial }
+  return {
+    body: body && new Map(body.flags.map(({ key, hours }) => [key, hours])),
+    problem,
+    partial: body?.uncounted ? true : body?.partial,
+  }
 }
 
 export const useFlagUsage: UsageSource['useFlagUsage'] = ({ namespace, key }, query, version) =>
