@@ -46,7 +46,8 @@ export function addSwitchCommands(program: Command, start: Start): void {
         if (at === undefined) {
           const { keys, flags } = await followRenames(session, named)
           // Unless the patch removes the schedule itself, a node warns about it, and keeps it for a flag that is already on.
-          const settings = { enabled, switchSchedule: null }
+          const cancels = enabled || endedSchedules(flags, session.environment) !== ''
+          const settings = cancels ? { enabled, switchSchedule: null } : { enabled }
           return writeSwitches(session, flags, new Map(keys.map((key) => [key, settings])), change)
         }
         await editFlags(session, named, (flags, conditional) => {
