@@ -14,7 +14,7 @@ async function signIn(scope: object) {
   await as(adminKey, 'POST', '/grants', { claim: 'groups', value: 'team', role: 'write', ...scope })
   await as(adminKey, 'POST', '/grants', { claim: 'groups', value: 'all', role: 'read' })
   const token = session('member', ['team', 'all'])
-  const post = (path: string, body: object) => as(token, 'POST', path, body)
+  const post = (path: string, body: object, headers = {}) => as(token, 'POST', path, body, headers)
   type Exported = { environments: Record<'qa' | 'live', { enabled: boolean }> }
   const read = async () => (await as(token, 'GET', '/export')).json as { flags: [billing: Exported, shop: Exported] }
   return { post, read }
@@ -30,7 +30,11 @@ test.each(
   const { post, read } = await signIn(scope)
   const file = await read()
   file.flags[1].environments.qa.enabled = false
-  expect(await post(`/import?${query}`, file)).toMatchObject({ status: 200, json: { flags: { updated: 1 } } })
+  const { plan } = (await post(`/import?${query}&dryRun=true`, file)).json as { plan: string }
+  expect(await post(`/import?${query}`, file, { 'if-match': `"${plan}"` })).toMatchObject({
+    status: 200,
+    json: { flags: { updated: 1 } },
+  })
   expect(await read()).toEqual(file)
 
   const tooWide = await read()
