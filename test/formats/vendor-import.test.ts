@@ -54,7 +54,7 @@ test.each<[VendorFormat, what: string, body: unknown, code: string, fault: strin
     'a branch that gives a variant that is none',
     { flags: { f: { state: 'ENABLED', variants: {}, targeting: { if: [true, 'x'] } } } },
     'INVALID',
-    'flags.f (imported as rules[0].serve.variation) refers to the variation "x"',
+    'flags.f (imported as fallthrough.variation) refers to the variation "x"',
   ],
   [
     'flagd',

@@ -1,4 +1,6 @@
+import { isCatchAll, lacksUserId } from './catch-all.ts'
 import type { FlagDefinition, Rule, Serve, Targeting, Weight } from './model.ts'
+import { sameJson } from './values/same-json.ts'
 
 /** The attribute with the variations that the application stored for a user, such as `new-checkout=on`. */
 export const assignedAttribute = 'assigned'
@@ -73,10 +75,13 @@ function constant(serve: Serve, weights: readonly Weight[]): Serve {
   return { rollout: { ...rollout, weights } }
 }
 
-/** Returns the position of a new rule: the end, but before the rules for existing users, which would overrule it. */
+/**
+ * Returns the position of a new rule: the end, but before the rules that would overrule it. Those keep existing users,
+ * or stand in for the default rule of an imported flag.
+ */
 export function placeOfNewRule(rules: readonly Rule[]): number {
   const isGenerated = ({ id = '', if: condition }: Rule) =>
     /^before-\d{4}-\d\d-\d\dT/.test(id) ||
     (id.startsWith('keep-') && 'attribute' in condition && condition.attribute === assignedAttribute)
-  return rules.findLastIndex((rule) => !isGenerated(rule)) + 1
+  return rules.findLastIndex((rule) => !isGenerated(rule) && !isCatchAll(rule) && !sameJson(rule.if, lacksUserId)) + 1
 }

@@ -1,21 +1,63 @@
 import { type PartShare, weightsOfParts } from '../../../evaluation/compile/vendors/parts.ts'
-import type { Json, Rollout, Rule, Serve } from '../../../evaluation/model/model.ts'
+import { isCatchAll, lacksUserId } from '../../../evaluation/model/catch-all.ts'
+import type { Json, Rollout, Rule, Serve, Targeting } from '../../../evaluation/model/model.ts'
 import { bucketsCount } from '../../../evaluation/model/names.ts'
+import { sameJson } from '../../../evaluation/model/values/same-json.ts'
 import { attributeOf } from '../../../formats/json-logic/attribute-of.ts'
 import { conditionOf } from '../../../formats/json-logic/flagd-conditions.ts'
 
 /**
- * Translates a `targeting` of flagd to rules: one per branch of a top-level `if`, otherwise a single rule. The
- * fallthrough replaces flagd's default variant.
+ * Translates flagd's `targeting` and default variant. A final catch-all becomes the default rule, because that is what
+ * `rollout` and the dashboard's slider edit. Contexts without a user ID, to which flagd's percentages give the default
+ * variant, then need rules of their own.
  */
-export function rulesOf(targeting: Json): Rule[] {
+export function translateTargeting(targeting: Json, defaultVariant: string | null | undefined): Targeting {
+  const fallthrough = defaultVariant ? { variation: defaultVariant } : undefined
+  if (targeting === null) return { fallthrough }
+  const rules = translateBranches(targeting)
+  const last = rules.at(-1)
+  if (!last || !isCatchAll(last) || 'jsonLogic' in last.serve) return { rules, fallthrough }
+  const endWithLast = (all: readonly Rule[]) => ({
+    rules: all.length > 1 ? all.slice(0, -1) : undefined,
+    fallthrough: last.serve,
+  })
+  if (sameJson(last.serve, fallthrough)) return endWithLast(rules)
+  // No rule can take the default variant's place if an expression decides who gets it, or if there is none.
+  const needsDefault = ({ serve }: Rule) =>
+    'jsonLogic' in serve ? !alwaysSelectsVariant(serve.jsonLogic) : !fallthrough && needsUserId(serve)
+  if (rules.some(needsDefault)) return { rules, fallthrough }
+  return endWithLast(
+    rules.flatMap((rule) => {
+      if (!fallthrough || !needsUserId(rule.serve)) return rule
+      const condition = isCatchAll(rule) ? lacksUserId : { all: [rule.if, lacksUserId] }
+      return [
+        { description: 'The default variant, for contexts without a user ID', if: condition, serve: fallthrough },
+        rule,
+      ]
+    }),
+  )
+}
+
+function needsUserId(serve: Serve): boolean {
+  return 'rollout' in serve && serve.rollout.bucketBy === undefined
+}
+
+function alwaysSelectsVariant(expression: Json): boolean {
+  const branches = branchesOf(expression)
+  if (!branches) return typeof expression !== 'object'
+  const results = branches.filter((_, index) => index % 2 === 1 || index === branches.length - 1)
+  return branches.length % 2 === 1 && results.every(alwaysSelectsVariant)
+}
+
+/** Returns one rule per branch of a top-level `if` and its `else if`s, otherwise a single rule. */
+function translateBranches(targeting: Json): Rule[] {
   const branches = branchesOf(targeting)
   if (!branches) return [{ if: { all: [] }, serve: serveOf(targeting) }]
   const rules: Rule[] = []
   for (let i = 0; i + 1 < branches.length; i += 2)
     rules.push({ if: conditionOf(branches[i] as Json), serve: serveOf(branches[i + 1] as Json) })
   const otherwise = branches.length % 2 === 1 ? (branches.at(-1) ?? null) : null
-  if (otherwise !== null) rules.push({ if: { all: [] }, serve: serveOf(otherwise) })
+  if (otherwise !== null) rules.push(...translateBranches(otherwise))
   return rules
 }
 

@@ -7,7 +7,7 @@ import { joinPath, withoutUndefined } from '../../../evaluation/model/values/wel
 import { flagdForm } from '../../../formats/json-logic/flagd-forms.ts'
 import { readVendor, type Translated, type TranslatedDocument } from '../../../formats/read-vendor.ts'
 import { type FlagdDocument, type FlagdFlag, flagdDocument, resolveReferences } from './flagd-document.ts'
-import { rulesOf } from './flagd-targeting.ts'
+import { translateTargeting } from './flagd-targeting.ts'
 
 /**
  * Translates a flagd document (https://flagd.dev/schema/v0/flags.json). Every context gets the same variant as in
@@ -18,7 +18,7 @@ import { rulesOf } from './flagd-targeting.ts'
  * | `state` | `enabled`; without an off variation, so a disabled flag returns the caller's default |
  * | `variants` | `variations` |
  * | `targeting` | `rules`, as conditions and weights where they are equivalent, otherwise as JsonLogic |
- * | `defaultVariant` | `fallthrough`; the caller's default if it is missing |
+ * | `defaultVariant` | `fallthrough`, unless the targeting ends with a catch-all; the caller's default if it is missing |
  * | `metadata` of the document and the flag | `metadata` |
  * | `$evaluators` | replace their references |
  *
@@ -68,8 +68,7 @@ function translateFlag(key: string, flag: FlagdFlag, { document, origin, faults 
     metadata: Object.keys(metadata).length > 0 ? metadata : undefined,
     variations: variants,
     enabled: state === 'ENABLED',
-    rules: expression === null ? undefined : rulesOf(expression),
-    fallthrough: defaultVariant ? { variation: defaultVariant } : undefined,
+    ...translateTargeting(expression, defaultVariant),
   })
   return { origin, definition }
 }

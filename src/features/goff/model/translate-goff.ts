@@ -119,7 +119,10 @@ class FlagTranslation {
     const { rules, last } = this.#spanRules(first)
     const isPlain = later.length === 0 && last !== undefined && 'all' in last.if && last.if.all.length === 0
     // If the default rule applies to all other contexts, it becomes the fallthrough.
-    if (isPlain && !rules.some(({ serve }) => serve === callersDefault)) return { rules, fallthrough: last.serve }
+    // The guard passes its contexts on to the fallthrough, and only a percentage has no value for them.
+    const isGuarded = rules.some(({ serve }) => serve === callersDefault)
+    if (isPlain && (!isGuarded || ('rollout' in last.serve && !last.serve.rollout.schedule)))
+      return { rules, fallthrough: last.serve }
     const others = later
       .flatMap((span) => this.#spanRules(span))
       .flatMap((span) => [...span.rules, ...listOf(span.last)])

@@ -75,20 +75,19 @@ export function bucketByOf(stickiness: string): string | undefined {
 /** Matches the first `percentage` of the hundred buckets of Unleash. There are no fractions. */
 function share(bucketBy: string | undefined, salt: string, percentage: string): Condition[] {
   const below = Math.min(Math.floor(Number(percentage)) * (bucketsCount / 100), bucketsCount)
-  if (!(below > 0)) return [never]
+  if (!(below >= 0)) return [never]
   const isForAll = bucketBy === undefined || bucketBy === 'random'
   if (below === bucketsCount && isForAll) return []
   return [{ bucket: { algorithm: 'unleash', ...(bucketBy === undefined ? {} : { bucketBy }), salt, below } }]
 }
 
 /**
- * Returns a rollout for a condition that is a plain percentage of all users, so that people can edit the percentage. A
- * percentage of subjects without the required attribute has no equivalent as a rollout.
+ * Returns a rollout for a condition that is a plain percentage of all users, so that people can edit the percentage.
+ * Contexts without the required attribute get the last weight, which is `disabled`.
  */
 export function shareRollout(condition: Condition, enabled: string, disabled: string): Rollout | undefined {
   if (!('bucket' in condition)) return undefined
   const { below, ...bucketing } = condition.bucket
-  if (bucketing.bucketBy !== undefined && bucketing.bucketBy !== 'random') return undefined
   const weights = [
     { variation: enabled, weight: below },
     { variation: disabled, weight: bucketsCount - below },

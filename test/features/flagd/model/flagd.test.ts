@@ -1,6 +1,7 @@
 import fc from 'fast-check'
 import { afterEach, expect, test, vi } from 'vitest'
 import { murmur32Bytes } from '../../../../src/base/hashing/hash.ts'
+import { lacksUserId } from '../../../../src/evaluation/model/catch-all.ts'
 import shop from '../../../support/data/shop.flagd.json' with { type: 'json' }
 import { inputCount } from '../../../support/input-count.ts'
 import { expressions, flagdContext, variants } from './flagd-arbitraries.ts'
@@ -153,6 +154,7 @@ test('what our own words can say just so is said in them, and a person can edit 
         },
         serve: { variation: 'on' },
       },
+      { if: { all: [{ jsonLogic: { '==': [{ var: 'plan' }, 'pro'] } }, lacksUserId] }, serve: { variation: 'off' } },
       {
         if: { jsonLogic: { '==': [{ var: 'plan' }, 'pro'] } },
         serve: {
@@ -165,9 +167,8 @@ test('what our own words can say just so is said in them, and a person can edit 
           },
         },
       },
-      { if: { all: [] }, serve: { variation: 'blue' } },
     ],
-    fallthrough: { variation: 'off' },
+    fallthrough: { variation: 'blue' },
   })
 })
 

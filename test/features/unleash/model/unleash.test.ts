@@ -54,12 +54,18 @@ test('strategies become rules in their order, and a constraint keeps its words w
         },
         serve: { variation: 'on' },
       },
-      {
-        if: { bucket: { algorithm: 'unleash', bucketBy: 'tenant', salt: 'g', below: 5_000 } },
-        serve: { variation: 'on' },
-      },
     ],
-    fallthrough: { variation: 'off' },
+    fallthrough: {
+      rollout: {
+        algorithm: 'unleash',
+        bucketBy: 'tenant',
+        salt: 'g',
+        weights: [
+          { variation: 'on', weight: 5_000 },
+          { variation: 'off', weight: 5_000 },
+        ],
+      },
+    },
   })
 })
 
