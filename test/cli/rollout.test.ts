@@ -64,7 +64,9 @@ test('rollout takes a percentage for each variation, or for the one with the val
   ])
     expect(await run('rollout', 'color', ...parts)).toMatchObject({ code: 2, out: '' })
   expect((await run('rollout', 'color', '7,5', '%', '--variation', 'red', '-e', 'qa')).out).toBe(
-    'Set color to 7.5% red, 46.25% green, 46.25% blue in qa.\nqa: On: 3 rules, then 7.5% red, 46.25% green, 46.25% blue\n',
+    'Set color to 7.5% red, 46.25% green, 46.25% blue in qa.\n' +
+      'warning: The rollout in qa takes "green" away from 1.25% of all its users. A variation can lose users without shrinking, because the other percentages shift its range.\n' +
+      'qa: On: 3 rules, then 7.5% red, 46.25% green, 46.25% blue\n',
   )
 })
 

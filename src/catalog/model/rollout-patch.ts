@@ -1,10 +1,14 @@
+import { arrangeWeights } from '../../authoring/edits/arrange-weights.ts'
+import { isDefaultStickiness } from '../../authoring/edits/default-stickiness.ts'
+import { rolloutOf } from '../../authoring/edits/keep-hashes.ts'
 import { FlagsError, type IssueCause } from '../../base/errors.ts'
 import { isOnAt, weightsInForce } from '../../evaluation/compile/time/schedule.ts'
 import { patchIn, settingsIn } from '../../evaluation/model/effective-settings.ts'
 import { inEnvironment } from '../../evaluation/model/environment-view.ts'
 import { assignedAttribute, loseVariation, rulesForExisting } from '../../evaluation/model/existing-users.ts'
-import type { Flag, RolloutAlgorithm, Serve, Targeting, Weight } from '../../evaluation/model/model.ts'
+import type { FlagDefinition, RolloutAlgorithm, Serve, Targeting, Weight } from '../../evaluation/model/model.ts'
 import { bucketsCount } from '../../evaluation/model/names.ts'
+import { weightsOf } from '../../evaluation/model/served.ts'
 import {
   fallthroughPatch,
   isInHundredths,
@@ -35,19 +39,26 @@ export interface RolloutRequest {
 
 /**
  * Returns the merge patch that serves `variation` to `percentage` of the subjects that match no rule, or all variations
- * by `weights`. Ends a schedule and a bandit. With `at`, it adds a step to the schedule instead. A split between the
- * same two variations keeps its order, so that all included subjects stay included when the percentage grows. Throws
- * INVALID.
+ * by `weights`. Ends a schedule and a bandit. With `at`, it adds a step to the schedule instead. An existing split keeps
+ * its order, so that few users move. Throws INVALID.
  */
-export function rolloutPatch(flag: Flag, request: RolloutRequest, nowMs: number): object {
+export function rolloutPatch(flag: FlagDefinition, request: RolloutRequest, nowMs: number): object {
   const { environment, keepExisting, algorithm, bucketBy, weights, at } = request
   const targeting = inEnvironment(flag, environment)
   const atMs = at === undefined ? nowMs : Date.parse(at)
-  const serve = weights ? weightsServe(weights, targeting.fallthrough) : buildServe(flag, request, targeting, atMs)
-  const split = bucketBy === undefined ? serve : withAttribute(serve, bucketBy, at && targeting.fallthrough)
+  const stored = rolloutOf(targeting.fallthrough)
+  const wanted = weights ?? buildWeights(flag, request, targeting, atMs)
+  const serve = weightsServe(
+    arrangeWeights(wanted, stored ? weightsOf(targeting.fallthrough, atMs) : []),
+    targeting.fallthrough,
+  )
+  const isImplied = isDefaultStickiness({ algorithm: algorithm ?? stored?.algorithm, bucketBy })
+  const keepsAttribute = bucketBy === undefined || (isImplied && stored?.bucketBy === undefined)
+  const split = keepsAttribute ? serve : withAttribute(serve, bucketBy, at && targeting.fallthrough)
   const hashed = algorithm === undefined ? split : withAlgorithm(split, algorithm, targeting.fallthrough)
   const fallthrough = at === undefined ? fallthroughPatch(hashed) : withStep(targeting.fallthrough, hashed, at)
   const patch: { fallthrough: object; rules?: object } = { fallthrough }
+  if (isImplied) patch.fallthrough = { ...fallthrough, rollout: { ...rolloutOf(fallthrough as Serve), bucketBy: null } }
   if (keepExisting !== undefined) {
     const former = { flag, targeting, weights: currentWeights(targeting.fallthrough, nowMs) }
     // While the flag is off, nobody has the feature. A rule would later hand it to all existing users.
@@ -79,12 +90,21 @@ function allTo(stored: Serve | undefined, next: readonly Weight[]): readonly Wei
   return [...names].map((variation) => ({ variation, weight: variation === current ? bucketsCount : 0 }))
 }
 
-/** Returns the fallthrough with the requested percentage. Throws INVALID. */
-function buildServe(flag: Flag, request: RolloutRequest, targeting: Targeting, nowMs: number): Serve {
-  const { percentage = Number.NaN, variation = mainVariation(flag) } = request
-  if (!(percentage >= 0 && percentage <= 100 && isInHundredths(percentage))) {
-    throw invalid('percentage', 'must be from 0 to 100 in steps of 0.01')
-  }
+/** Throws INVALID. */
+export function checkPercentage(percentage = Number.NaN): number {
+  if (percentage >= 0 && percentage <= 100 && isInHundredths(percentage)) return percentage
+  throw invalid('percentage', 'must be from 0 to 100 in steps of 0.01')
+}
+
+/** Returns the weights for the requested percentage. Throws INVALID. */
+function buildWeights(
+  flag: FlagDefinition,
+  request: RolloutRequest,
+  targeting: Targeting,
+  nowMs: number,
+): readonly Weight[] {
+  const percentage = checkPercentage(request.percentage)
+  const { variation = mainVariation(flag) } = request
   if (variation === undefined) {
     // A variation that all users have would leave its percentage, and the others would change.
     const served = currentWeights(targeting.fallthrough, nowMs).filter(({ weight }) => weight > 0)
@@ -94,11 +114,11 @@ function buildServe(flag: Flag, request: RolloutRequest, targeting: Targeting, n
     throw invalid('variation', `is required, because the flag has no variation "on"${advice}`, { code: 'REQUIRED' })
   }
   const serve = percentageServe(percentage, Object.keys(flag.variations), targeting, variation)
-  if (typeof serve !== 'string') return serve
+  if (typeof serve !== 'string') return serve.rollout.weights
   // Without an off variation, the other users keep the proportions of the other variations.
   const isKnown = Object.hasOwn(flag.variations, variation)
   const weights = isKnown && withPercentage(currentWeights(targeting.fallthrough, nowMs), variation, percentage)
-  if (weights) return weightsServe(weights, targeting.fallthrough)
+  if (weights) return weights
   throw invalid(
     'variation',
     isKnown ? 'does not say what the other users get. Set the percentage of each variation (`weights`)' : serve,
@@ -132,6 +152,6 @@ function currentWeights(serve: Serve | undefined, nowMs: number): readonly Weigh
     : weightsInForce(serve.rollout, nowMs)
 }
 
-function invalid(path: string, message: string, cause?: IssueCause): FlagsError {
+export function invalid(path: string, message: string, cause?: IssueCause): FlagsError {
   return new FlagsError('INVALID', `${path} ${message}. Nothing was changed.`, { faults: [{ path, message, cause }] })
 }

@@ -1,5 +1,6 @@
 import { coverageWarnings } from '../../authoring/warnings/coverage-warnings.ts'
 import { scheduleWarnings } from '../../authoring/warnings/schedule-warnings.ts'
+import { splitWarnings } from '../../authoring/warnings/split-warnings.ts'
 import { newWarnings } from '../../authoring/warnings/warning.ts'
 import { othersAfter, segmentWarningsOf, type Warning, warningsOf } from '../../authoring/warnings/warnings.ts'
 import { warningsOfCodeMax } from '../../base/limits.ts'
@@ -92,6 +93,7 @@ export function createWarningCollector({
   const ofRollouts: Warn<FlagDefinition> = (flag, permissions, former) => [
     ...ofFeatures.flatMap((warn) => warn(flag, permissions, former)),
     ...(former ? coverageWarnings(permissions.flag(former), permissions.flag(flag)) : []),
+    ...(former ? splitWarnings(permissions.flag(former), permissions.flag(flag), wallMs()) : []),
   ]
 
   const ofTurnOff: Warn<FlagDefinition> = (flag, permissions, former) =>

@@ -12,14 +12,14 @@ const optionsOf: Readonly<Record<string, readonly string[]>> = {
   off: waiting,
   set: waiting,
   tag: waiting,
-  rollout: ['--variation on', '--algorithm launchdarkly'],
+  rollout: ['--variation on', '--algorithm launchdarkly', '--rule 1'],
   release: [
     ...['--every 30m', '--min-users 5', '--next', '--variation on', '--by company', '--algorithm unleash'],
     '--guard crash --min-events 1',
     ...guarding.map((option) => `--guard crash ${option}`),
   ],
   'guards add': [...guarding, '--against off'],
-  'rule add': ['--id staff', '--first', '--only'],
+  'rule add': ['--id staff', '--first', '--only', '--percentage 25'],
   target: ['--by targetingKey', '--only'],
   hours: ['--days mon-fri', '--time-zone Asia/Tokyo'],
   experiment: ['--control off', '-e staging'],
@@ -33,7 +33,7 @@ function withOptions(step: Step, options: string): Step {
   if (isRequest(step)) return step
   if (options === '--only')
     return { ...step, argv: [...step.argv, options], effect: { ...step.effect, users: undefined, settings: undefined } }
-  const skips = /--skip-invalid|--three-way/.test(options) && step.effect
+  const skips = /--skip-invalid|--three-way|--rule|--percentage/.test(options) && step.effect
   return { ...step, argv: [...step.argv, ...options.split(' ')], ...(skips && { effect: { ...skips, result: {} } }) }
 }
 

@@ -1,20 +1,17 @@
 import { type Command, Option } from 'commander'
 import { describeShares, percentText, subjectsText } from '../../../authoring/description/settings-text.ts'
+import { rolloutOf } from '../../../authoring/edits/keep-hashes.ts'
+import { findBucket, findRuleIndex } from '../../../authoring/edits/rule-percentages.ts'
 import { clusterNow } from '../../../base/cluster-clock.ts'
 import { parseList } from '../../../base/text/list-text.ts'
 import { printable } from '../../../base/text/printable.ts'
 import { UsageError } from '../../../config/option-parser.ts'
 import { settingsIn } from '../../../evaluation/model/effective-settings.ts'
 import { assignedAttribute } from '../../../evaluation/model/existing-users.ts'
-import type { FlagDefinition, FlagType } from '../../../evaluation/model/model.ts'
+import type { FlagDefinition, FlagType, Rule } from '../../../evaluation/model/model.ts'
 import { bucketsCount } from '../../../evaluation/model/names.ts'
-import { rolloutIn, servedIn } from '../../../evaluation/model/served.ts'
-import {
-  parsePercentage,
-  percentageForm,
-  toBasisPoints,
-  toPercent,
-} from '../../../evaluation/model/values/percentage.ts'
+import { rolloutIn, servedIn, weightsOf } from '../../../evaluation/model/served.ts'
+import { toBasisPoints, toPercent } from '../../../evaluation/model/values/percentage.ts'
 import { typeOfValues } from '../../../evaluation/model/values/typed-values.ts'
 import { weightWithoutSubject } from '../../../evaluation/model/without-subject.ts'
 import { CommandError, RejectedError } from '../../command-error.ts'
@@ -22,6 +19,7 @@ import { pathOf } from '../../connection/api-client.ts'
 import { flagsNamed } from '../../connection/read-pages.ts'
 import { addConnectionOptions, formerYesOption, reasonOption, type Start } from '../../connection/session.ts'
 import { multipleValues, splitSetting, variationValue, type Warn } from '../../input/patch-from.ts'
+import { readPercentage } from '../../input/read-percentage.ts'
 import { parseLater } from '../../input/time-options.ts'
 import { endedSchedule, placeOf, timeOf } from '../../output/change-text.ts'
 import { warningsOf } from '../../output/warnings-of.ts'
@@ -39,6 +37,7 @@ interface CreateOptions {
 
 interface RolloutOptions {
   readonly reason?: string
+  readonly rule?: string
   readonly at?: string
   readonly algorithm?: string
   readonly by?: readonly string[]
@@ -54,9 +53,15 @@ export function addRolloutCommand(program: Command, start: Start): void {
     .description('set the percentage of users who get a variation')
     .argument(
       '<percentages...>',
-      '0 to 100 in steps of 0.01, or one per variation, like red=10 blue=90; raising it never takes the variation away from a user',
+      '0 to 100 in steps of 0.01, or one per variation, like red=10 blue=90; between two variations, raising one keeps its users',
     )
     .option('--variation <name>', 'default: on, or the one with the value true')
+    .addOption(
+      new Option(
+        '--rule <rule>',
+        'change this rule instead of the default rule: a number or ID from rule list',
+      ).conflicts('keepExisting'),
+    )
     .addOption(
       new Option('--at <time>', 'add a step to the schedule, such as 2027-01-31T10:00:00Z or +2h')
         .argParser(parseLater)
@@ -74,7 +79,7 @@ export function addRolloutCommand(program: Command, start: Start): void {
     .addOption(reasonOption())
   addConnectionOptions(rollout, 'namespace', 'environment').action(
     start(async (session, key: string, parts: readonly string[], options: RolloutOptions) => {
-      const { variation, algorithm, by, at, reason } = options
+      const { variation, algorithm, by, rule, at, reason } = options
       const { api, namespace, environment, print } = session
       const shares = sharesOf(parts)
       if ('weights' in shares && variation !== undefined)
@@ -82,14 +87,20 @@ export function addRolloutCommand(program: Command, start: Start): void {
       const path = pathOf('flags', key, 'rollout')
       const keepExisting = options.keepExisting === true ? assignedAttribute : options.keepExisting
       const bucketBy = by?.length === 1 ? by[0] : by
-      const rollout = { ...shares, variation, at, environment, keepExisting, algorithm, bucketBy, reason }
+      const rollout = { ...shares, variation, rule, at, environment, keepExisting, algorithm, bucketBy, reason }
       const body = JSON.stringify(rollout)
       const request = { method: 'POST', path, query: { namespace }, body } as const
       const [held] = at === undefined ? await flagsNamed(session, [key]) : []
-      const ended = held ? endedSchedule(key, rolloutIn(held, environment ?? 'default')?.schedule ?? []) : ''
+      const replaced =
+        held &&
+        (rule === undefined
+          ? rolloutIn(held, environment ?? 'default')
+          : rolloutOf(findRule(held, rule, environment)?.serve))
+      const ended = endedSchedule(key, replaced?.schedule ?? [])
       const flag = (await api.request(request).catch(explainRejection)) as FlagDefinition
       const kept = keepExisting === undefined ? '' : ' Existing users keep their variation.'
-      const message = `${rolloutText(flag, environment, at)}${kept}${ended}\n`
+      const result = rule === undefined ? rolloutText(flag, environment, at) : ruleText(flag, rule, environment, at)
+      const message = `${result}${kept}${ended}\n`
       await print(flag, () => `${message}${warningsOf(flag, environment)}`)
     }),
   )
@@ -115,6 +126,20 @@ function rolloutText(flag: FlagDefinition, environment = 'default', at?: string)
   return printable(sentences.filter(Boolean).join(' '))
 }
 
+function findRule(flag: FlagDefinition, name: string, environment = 'default'): Rule | undefined {
+  const { rules = [] } = settingsIn(flag, environment).targeting
+  return rules[findRuleIndex(rules, name)]
+}
+
+function ruleText(flag: FlagDefinition, name: string, environment = 'default', at?: string): string {
+  const rule = findRule(flag, name, environment)
+  const bucket = rule && findBucket(rule.if)
+  const weights = weightsOf(rule?.serve, at === undefined ? clusterNow() : Date.parse(at))
+  const shares = [rolloutOf(rule?.serve) && describeShares(flag, weights), bucket && percentText(bucket.below)]
+  const audience = `${shares.filter(Boolean).join(' within ')} of the ${subjectsText(rule?.serve)} that match rule ${name}`
+  return printable(`Set ${flag.key} to ${audience}${placeOf(environment)}${timeOf(at)}.`)
+}
+
 /** Names the option for a missing variation. Nodes of 0.3.0 and earlier accept only one percentage, and no time. */
 function explainRejection(error: unknown): never {
   if (!(error instanceof RejectedError)) throw error
@@ -128,21 +153,16 @@ function explainRejection(error: unknown): never {
 
 /** Parses `10`, or `red=10 blue=90`. Throws UsageError. */
 function sharesOf(parts: readonly string[]): object {
-  const percentageOf = (text: string) => {
-    const percentage = parsePercentage(text)
-    if (percentage === undefined) throw new UsageError(`A percentage is ${percentageForm}, not "${text}".`)
-    return percentage
-  }
   if (!parts.some((part) => part.includes('='))) {
     // A shell separates `25 %`.
-    return { percentage: percentageOf(parts.join(' ')) }
+    return { percentage: readPercentage(parts.join(' ')) }
   }
   const reject = (message: string) => {
     throw new UsageError(`${message}.`)
   }
   const shares = variationsIn(parts, reject).map(([name, text]) => ({
     variation: name,
-    percentage: percentageOf(text),
+    percentage: readPercentage(text),
   }))
   const weights = shares.map(({ variation, percentage }) => ({ variation, weight: toBasisPoints(percentage) }))
   const sum = weights.reduce((total, { weight }) => total + weight, 0)

@@ -19,7 +19,11 @@ export function onlyOption(): Option {
 export function patchOthers(
   { environment = defaultEnvironment, warn }: Session,
   flag: Flag,
-  { serve, only }: { readonly serve: string; readonly only?: boolean | undefined },
+  {
+    serve,
+    only,
+    percentage,
+  }: { readonly serve: string; readonly percentage?: string; readonly only?: boolean | undefined },
   place = 0,
 ): Pick<Targeting, 'fallthrough'> {
   const fallthrough = serveOthersOff(flag, environment)
@@ -40,7 +44,11 @@ export function patchOthers(
   }
   if (servesOnly(serve, { ...targeting, rules: targeting.rules?.slice(place) }, clusterNow())) {
     const advice = canLeaveOff ? '. Use --only to leave them off' : ''
-    warn(`this makes no difference, because everyone else also gets ${serve} while ${flag.key} is on${advice}`)
+    const effect =
+      percentage === undefined
+        ? 'this makes no difference, because everyone else also'
+        : 'the percentage only limits these users, and everyone else'
+    warn(`${effect} gets ${serve} while ${flag.key} is on${advice}`)
   }
   return {}
 }

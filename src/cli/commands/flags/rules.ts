@@ -1,7 +1,9 @@
 import type { Command } from 'commander'
+import { createSiblingRollout, findRuleIndex } from '../../../authoring/edits/rule-percentages.ts'
 import { defaultEnvironment, settingsIn } from '../../../evaluation/model/effective-settings.ts'
-import { placeOfNewRule } from '../../../evaluation/model/existing-users.ts'
-import type { Flag, Rule as StoredRule, Targeting } from '../../../evaluation/model/model.ts'
+import { isForExisting, placeOfNewRule } from '../../../evaluation/model/existing-users.ts'
+import type { Flag, Serve, Rule as StoredRule, Targeting } from '../../../evaluation/model/model.ts'
+import { percentageServe } from '../../../evaluation/model/values/percentage.ts'
 import { sameJson } from '../../../evaluation/model/values/same-json.ts'
 import { CommandError } from '../../command-error.ts'
 import { pathOf } from '../../connection/api-client.ts'
@@ -15,6 +17,7 @@ import {
   yamlOf,
 } from '../../connection/session.ts'
 import { conditionMistakes, conditionOf } from '../../input/parse-condition.ts'
+import { readPercentage } from '../../input/read-percentage.ts'
 import { warningsOf } from '../../output/warnings-of.ts'
 import { onlyOption, patchOthers } from './only-option.ts'
 
@@ -28,6 +31,7 @@ interface AddOptions {
   readonly id?: string
   readonly if: readonly string[]
   readonly serve: string
+  readonly percentage?: string
   readonly first?: boolean
   readonly only?: boolean
   readonly reason?: string
@@ -36,7 +40,11 @@ interface AddOptions {
 const example = `
 Example: release to your staff first
   $ flags-mesh rule add checkout --if 'email endsWith @example.com' --serve on --only -e production
-  $ flags-mesh on checkout -e production`
+  $ flags-mesh on checkout -e production
+
+Example: release to a quarter of Germany, and later to half
+  $ flags-mesh rule add checkout --id germany --if 'country eq DE' --serve on --percentage 25 -e production
+  $ flags-mesh rollout checkout 50 --rule germany -e production`
 
 /** `rule list`, `rule add` and `rule remove`. */
 export function addRuleCommands(program: Command, start: Start): void {
@@ -59,6 +67,7 @@ export function addRuleCommands(program: Command, start: Start): void {
   about('add', 'add a rule; the first one that matches applies')
     .requiredOption('--if <conditions...>', 'such as "country in DE,AT" or "segment beta", or JSON; all must match')
     .requiredOption('--serve <variation>', 'what the rule serves')
+    .option('--percentage <percent>', 'serve it to this share of the matching users, and the off variation to the rest')
     .option('--id <name>', 'rule ID, shown in evaluations and used by rule remove')
     .option('--first', 'insert before the other rules')
     .addOption(onlyOption())
@@ -71,17 +80,24 @@ export function addRuleCommands(program: Command, start: Start): void {
           const rules = rulesIn(flag, session)
           const conditions = options.if.map((text) => conditionOf(text, rules))
           const condition = conditions.length === 1 ? conditions[0] : { all: conditions }
-          const { id, serve, first, reason } = options
+          const { id, first, reason } = options
           for (const mistake of new Set(options.if.flatMap((text) => conditionMistakes(text, rules))))
             session.warn(mistake)
-          const added: Rule = { ...(id !== undefined && { id }), if: condition, serve: { variation: serve } }
+          const added: Rule = {
+            ...(id !== undefined && { id }),
+            if: condition,
+            serve: buildServe(flag, session, options),
+          }
           // People repeat the command with `--only` after its warning.
           if (options.only && !first && rules.some((rule) => sameJson({ ...rule, id }, { ...added, id }))) {
             const message = `${key} already has this rule, and now leaves everyone else off`
             return write(conditional, key, { rules, ...patchOthers(session, flag, options), reason, message })
           }
           const place = first ? 0 : placeOfNewRule(rules as readonly StoredRule[])
-          const kept = !first && place < rules.length ? ', before the rules that keep existing users' : ''
+          const kept =
+            !first && (rules as readonly StoredRule[]).slice(place).some(isForExisting)
+              ? ', before the rules that keep existing users'
+              : ''
           await write(conditional, key, {
             rules: rules.toSpliced(place, 0, added),
             ...patchOthers(session, flag, options, place),
@@ -100,9 +116,7 @@ export function addRuleCommands(program: Command, start: Start): void {
         editFlag(session, named, async (flag, conditional) => {
           const { key } = flag
           const rules = rulesIn(flag, session)
-          // An id can be a number too.
-          const byId = rules.findIndex((one) => one.id === id)
-          const at = byId < 0 && /^[1-9]\d{0,5}$/.test(id) ? Number(id) - 1 : byId
+          const at = findRuleIndex(rules, id)
           const left = rules.filter((_, index) => index !== at)
           if (left.length === rules.length)
             throw new CommandError(`${key} has no rule ${id}: see flags-mesh rule list ${key}${scopeOptions(session)}.`)
@@ -110,6 +124,23 @@ export function addRuleCommands(program: Command, start: Start): void {
         }),
       ),
     )
+}
+
+function buildServe(
+  flag: Flag,
+  { environment = defaultEnvironment }: Session,
+  { serve, percentage }: AddOptions,
+): Serve {
+  if (percentage === undefined) return { variation: serve }
+  const { targeting } = settingsIn(flag, environment)
+  const names = Object.keys(flag.variations)
+  if (!names.includes(serve)) throw new CommandError(`${flag.key} has no variation ${serve}, only ${names.join(', ')}.`)
+  const split = percentageServe(readPercentage(percentage), names, targeting, serve)
+  if (typeof split === 'string')
+    throw new CommandError(
+      `${flag.key} has no off variation for the rest of these users. Add the rule without --percentage, then give each variation its share with rollout --rule.`,
+    )
+  return { rollout: createSiblingRollout(split.rollout.weights, targeting) }
 }
 
 async function read(session: Session, key: string): Promise<readonly Rule[]> {

@@ -1,7 +1,6 @@
 import { z } from 'zod'
 import { nodeTime } from '../../../base/node-time.ts'
-import { applyMergePatch } from '../../../catalog/model/merge-patch.ts'
-import { rolloutPatch } from '../../../catalog/model/rollout-patch.ts'
+import { applyRollout } from '../../../catalog/model/apply-rollout.ts'
 import type { Flag } from '../../../evaluation/model/model.ts'
 import { rolloutAlgorithms } from '../../../evaluation/model/names.ts'
 import { weightsSchema } from '../../../evaluation/model/schema.ts'
@@ -20,6 +19,10 @@ const rolloutShape = z.strictObject({
   weights: weightsSchema
     .optional()
     .describe('The weights of all variations in basis points, such as 2500 for 25 %. Replaces `percentage`'),
+  rule: z
+    .union([z.string().min(1), z.int().min(1)])
+    .optional()
+    .describe('The ID of the rule to change, or its number from 1. Default: the default rule'),
   at: timeWithZone.optional().describe('When the change takes effect. Default: now'),
   environment: key.optional().describe('Defaults to the `environment` query parameter, then to `default`'),
   keepExisting: z
@@ -42,11 +45,12 @@ const rolloutShape = z.strictObject({
   reason,
 })
 
-const rolloutBody = rolloutShape.superRefine(({ percentage, variation, weights, at, keepExisting }, context) => {
+const rolloutBody = rolloutShape.superRefine(({ percentage, variation, weights, rule, at, keepExisting }, context) => {
   const reject = (name: string, message: string) => context.addIssue({ code: 'custom', path: [name], message })
   if (weights === undefined && percentage === undefined) reject('percentage', 'is required unless `weights` is set')
   if (weights !== undefined && percentage !== undefined) reject('percentage', 'cannot be combined with `weights`')
   if (weights !== undefined && variation !== undefined) reject('variation', 'cannot be combined with `weights`')
+  if (rule !== undefined && keepExisting !== undefined) reject('rule', 'cannot be combined with `keepExisting`')
   if (at !== undefined && keepExisting !== undefined) reject('at', 'cannot be combined with `keepExisting`')
 })
 
@@ -77,7 +81,7 @@ export function rolloutRoute(app: App, { catalog, warn }: FlagWriteDeps): void {
     schema: { params: keyParams, querystring: flagWriteQuery, body: anyRolloutBody },
     async handler({ query, params, body }, reply) {
       const withRollout = (flag: Flag, environment: string) =>
-        applyMergePatch(flag, rolloutPatch(flag, { ...body, environment }, nodeTime.now().wallMs))
+        applyRollout(flag, { ...body, environment }, nodeTime.now().wallMs)
       const written = await reply.runWrite(
         (options) => catalog.flags.revise(query.namespace, params.key, withRollout, options),
         body,

@@ -50,5 +50,7 @@ export function ConditionEditor({ known, condition, onChange }: ConditionEditorP
 /** Returns the conditions for the fields, or undefined if one is nested or an expression. */
 function plainConditions(condition: Condition): readonly Condition[] | undefined {
   const all = 'all' in condition ? condition.all : [condition]
-  return all.every((one) => 'attribute' in one || 'segment' in one || 'during' in one) ? all : undefined
+  return all.every((one) => 'attribute' in one || 'segment' in one || 'during' in one || 'bucket' in one)
+    ? all
+    : undefined
 }

@@ -14,6 +14,7 @@ import type { Condition, Operator } from '../../../api/types.ts'
 import { RemoveButton } from '../../../components/button.tsx'
 import { SelectField, TextField } from '../../../components/fields.tsx'
 import { ListField } from '../../../components/list-field.tsx'
+import { PercentField } from '../../../components/percent-field.tsx'
 import { NotLoaded } from '../../../components/states.tsx'
 import { Suggestions } from '../../../components/suggestions.tsx'
 import { flags } from '../../../state/scope.ts'
@@ -44,7 +45,7 @@ interface ConditionFieldsProps {
   readonly onChange: (condition: Condition | undefined) => void
 }
 
-/** Fields for a segment, for weekly hours, or for an attribute with operator and values. */
+/** Fields for a segment, for weekly hours, for an imported percentage, or for an attribute with operator and values. */
 export function ConditionFields({ known, condition, onChange }: ConditionFieldsProps) {
   return (
     <div class="fields">
@@ -52,6 +53,15 @@ export function ConditionFields({ known, condition, onChange }: ConditionFieldsP
         <SegmentField segment={condition.segment} onChange={(segment) => onChange({ segment })} />
       )}
       {'during' in condition && <WindowFields window={condition.during} onChange={(during) => onChange({ during })} />}
+      {'bucket' in condition && (
+        <label class="field">
+          <span>{t.share}</span>
+          <PercentField
+            value={condition.bucket.below}
+            onChange={(below) => onChange({ bucket: { ...condition.bucket, below } })}
+          />
+        </label>
+      )}
       {'attribute' in condition && <Comparison known={known} condition={condition} onChange={onChange} />}
       <RemoveButton label={t.removeCondition} onClick={() => onChange(undefined)} />
     </div>

@@ -1,8 +1,13 @@
+import { arrangeWeights } from '../../../../authoring/edits/arrange-weights.ts'
+import { isDefaultStickiness } from '../../../../authoring/edits/default-stickiness.ts'
+import { createSiblingRollout } from '../../../../authoring/edits/rule-percentages.ts'
 import { formatList, parseList } from '../../../../base/text/list-text.ts'
+import { settingsIn } from '../../../../evaluation/model/effective-settings.ts'
 import type { Flag, Serve } from '../../../api/types.ts'
 import { SelectField } from '../../../components/fields.tsx'
 import { PercentField } from '../../../components/percent-field.tsx'
 import { TextInput } from '../../../components/text-input.tsx'
+import { environment } from '../../../state/scope.ts'
 import { texts } from '../../../texts.ts'
 
 const t = texts.targeting
@@ -28,16 +33,17 @@ export function ServeEditor({ flag, serve, onChange }: ServeEditorProps) {
       { variation: first, weight: 5_000 },
       ...others.slice(0, 1).map((variation) => ({ variation, weight: 5_000 })),
     ]
-    onChange({ rollout: { weights } })
+    onChange({ rollout: createSiblingRollout(weights, settingsIn(flag, environment.value).targeting) })
   }
   function weigh(variation: string, next: number): void {
-    const weights = names
-      .map((name) => ({
-        variation: name,
-        weight: name === variation ? next : (rollout?.weights.find((one) => one.variation === name)?.weight ?? 0),
-      }))
-      .filter(({ variation, weight }) => weight > 0 || rollout?.weights.some((one) => one.variation === variation))
-    onChange({ rollout: { ...rollout, weights } })
+    const former = rollout?.weights ?? []
+    const findWeight = (name: string) => former.find((one) => one.variation === name)?.weight
+    const weights = names.flatMap((name) => {
+      // With two variations, the other one gets the rest.
+      const weight = name === variation ? next : names.length === 2 ? 10_000 - next : findWeight(name)
+      return weight === undefined ? [] : { variation: name, weight }
+    })
+    onChange({ rollout: { ...rollout, weights: arrangeWeights(weights, former) } })
   }
   return (
     <div class="fields">
@@ -70,7 +76,8 @@ export function ServeEditor({ flag, serve, onChange }: ServeEditorProps) {
             onChange={(text) => {
               const [first, ...others] = parseList(text)
               const bucketBy = first !== undefined && others.length > 0 ? [first, ...others] : first
-              onChange({ rollout: { ...rollout, bucketBy } })
+              const isImplied = isDefaultStickiness({ ...rollout, bucketBy })
+              onChange({ rollout: { ...rollout, bucketBy: isImplied ? undefined : bucketBy } })
             }}
           />
         </label>
