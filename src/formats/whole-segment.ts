@@ -27,3 +27,11 @@ export function wholeSegment(key: string, find: FindSegment): SegmentDefinition 
   joined.set(segment, { parts, whole })
   return whole
 }
+
+/** Returns a segment as a condition. `excluded` takes precedence over `included` and the segment's own condition. */
+export function expandSegment({ included = [], excluded = [], if: condition }: SegmentDefinition): Condition {
+  const listed = (values: readonly string[]): Condition =>
+    values.length === 0 ? { any: [] } : { attribute: 'targetingKey', op: 'in', values }
+  const member: Condition = { any: [listed(included), ...(condition ? [condition] : [])] }
+  return excluded.length > 0 ? { all: [{ not: listed(excluded) }, member] } : member
+}

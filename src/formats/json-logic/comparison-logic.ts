@@ -157,7 +157,7 @@ export function comparisonLogic(comparison: Comparison, dialect: Dialect): Json 
   throw new Inexpressible(`it compares "${attribute}" by ${op}`)
 }
 
-const opposites: ReadonlyMap<Operator, Operator> = new Map<Operator, Operator>([
+export const opposites: ReadonlyMap<Operator, Operator> = new Map<Operator, Operator>([
   ['neq', 'eq'],
   ['notIn', 'in'],
   ['notContains', 'contains'],
@@ -186,7 +186,7 @@ function equality(attribute: string, values: readonly Json[], dialect: Dialect):
   ])
 }
 
-function spellings(boolean: boolean): string[] {
+export function spellings(boolean: boolean): string[] {
   const text = String(boolean)
   return [text, text[0]?.toUpperCase() + text.slice(1), text.toUpperCase()]
 }

@@ -86,16 +86,11 @@ test('flags that were made here answer Unleash’s clients as a node answers tex
   expect(compared).toBeGreaterThan(numRuns / 10)
 })
 
-test.each([
-  ['flagd', []],
-  ['goff', []],
-  ['flags', [{ variation: 'off', weight: 0 }]],
-  ['unleash', [{ variation: 'also-on', weight: 0 }]],
-])(
+test.each(['flagd', 'goff'])(
   'a %s rollout of one variation cannot be exported if Unleash would treat subjects without an id differently',
-  (algorithm, others) => {
-    const fallthrough = { rollout: { algorithm, weights: [{ variation: 'on', weight: 10_000 }, ...others] } }
-    const variations = { on: true, 'also-on': true, off: false }
+  (algorithm) => {
+    const fallthrough = { rollout: { algorithm, weights: [{ variation: 'on', weight: 10_000 }] } }
+    const variations = { on: true, off: false }
     const flag = { key: 'f', variations, enabled: true, fallthrough }
     expect(exported(rulesetOf([flag], [])).refused.has('f')).toBe(true)
   },
@@ -106,16 +101,19 @@ test('a flag that is off and serves true is enabled in Unleash', () => {
   expect(createUnleashClient({ features: exported(rulesetOf([flag], [])).features }).isEnabled('f', {})).toBe(true)
 })
 
-test('a rollout that serves one variation to all subjects with an id is off for those without one, also in Unleash', () => {
-  const weights = [
-    { variation: 'on', weight: 10_000 },
-    { variation: 'off', weight: 0 },
-  ]
-  const fallthrough = { rollout: { algorithm: 'unleash', bucketBy: 'targetingKey', weights } }
-  const flag = { key: 'f', variations: { on: true, off: false }, enabled: true, fallthrough }
-  const client = createUnleashClient({ features: exported(rulesetOf([flag], [])).features })
-  expect([client.isEnabled('f', { userId: 'ann' }), client.isEnabled('f', {})]).toEqual([true, false])
-})
+test.each(['unleash', 'flags'])(
+  'a %s rollout at 100% is off for contexts without an ID in Unleash too',
+  (algorithm) => {
+    const weights = [
+      { variation: 'on', weight: 10_000 },
+      { variation: 'off', weight: 0 },
+    ]
+    const fallthrough = { rollout: { algorithm, bucketBy: 'targetingKey', weights } }
+    const flag = { key: 'f', variations: { on: true, off: false }, enabled: true, fallthrough }
+    const client = createUnleashClient({ features: exported(rulesetOf([flag], [])).features })
+    expect([client.isEnabled('f', { userId: 'ann' }), client.isEnabled('f', {})]).toEqual([true, false])
+  },
+)
 
 test.each([
   ['serves something while it is off', { offVariation: 'on' }, 'on'],
@@ -196,4 +194,12 @@ test.each([
   const flag = { key: 'f', enabled: true, rules, fallthrough: { variation: 'off' } }
   const client = createUnleashClient({ features: exported(rulesetOf([flag], [])).features })
   expect(['17', '18', '19'].map((age) => client.isEnabled('f', { properties: { age } }))).toEqual(expected)
+})
+
+test('a version that Unleash cannot read does not slip past a rule that excludes it', () => {
+  const rules = [{ if: { attribute: 'app', op: 'semverLt', values: ['2.0.0'] }, serve: { variation: 'off' } }]
+  const client = createUnleashClient(exported(rulesetOf([{ key: 'f', enabled: true, rules }], [])))
+  const isEnabled = (app: string) => client.isEnabled('f', { properties: { app } })
+  expect(['1.9', 'v1.9.0', '1.9.0', '2.0.0', '2.0.1'].filter(isEnabled)).toEqual(['2.0.0', '2.0.1'])
+  expect(client.isEnabled('f', {})).toBe(true)
 })

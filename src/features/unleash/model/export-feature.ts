@@ -12,6 +12,7 @@ import type {
 } from '../../../evaluation/model/model.ts'
 import { bucketsCount } from '../../../evaluation/model/names.ts'
 import { findServable } from '../../../evaluation/model/served.ts'
+import { weightWithoutSubject } from '../../../evaluation/model/without-subject.ts'
 import type { ExportSource } from '../../../formats/export-source.ts'
 import { Inexpressible } from '../../../formats/inexpressible.ts'
 import { type Case, overrideCases } from '../../../formats/override-cases.ts'
@@ -107,21 +108,26 @@ function strategiesOf(
   const asClauses = new Clauses(source.segment, lists)
   const strategies: UnleashStrategy[] = []
   let constraints = 0
-  /** Conditions of earlier cases that serve `off`. Later cases must not match them. */
+  /** Conditions of earlier cases that serve `off` to anyone. Later cases must not match them. */
   const excluded: Condition[] = []
   for (const { if: condition, serve } of cases) {
     if ('jsonLogic' in serve) throw new Inexpressible('it serves by JsonLogic')
-    if ('variation' in serve && !results(serve.variation).enabled) {
+    const served = simplifyServe(servedAt(serve, source.nowMs), { ...flag, offVariation })
+    const isOff = ({ variation }: { readonly variation: string }) => !results(variation).enabled
+    if ('variation' in served && isOff(served)) {
       excluded.push(condition)
       continue
     }
     const clauses = product([condition, ...excluded].map((one, i) => asClauses.of(one, i === 0)))
     for (const clause of clauses) {
-      const strategy = strategyOf(clause, servedAt(serve, source.nowMs), results, flag.key)
-      strategies.push({ ...strategy, ...lists?.replace(clause.constraints) })
-      constraints += clause.constraints.length
-      if (constraints > constraintsMax) throw tooMany('constraints', constraintsMax)
+      for (const strategy of buildStrategies(clause.bucket, served, results, flag.key)) {
+        strategies.push({ constraints: [...clause.constraints], ...strategy, ...lists?.replace(clause.constraints) })
+        constraints += clause.constraints.length
+        if (constraints > constraintsMax) throw tooMany('constraints', constraintsMax)
+      }
     }
+    // Unleash would try the next strategy for users outside the percentage.
+    if ('rollout' in served && served.rollout.weights.some(isOff)) excluded.push(condition)
   }
   return strategies
 }
@@ -133,20 +139,31 @@ function servedAt(serve: Serve, nowMs: number): Serve {
   return { rollout: { ...rollout, weights: weightsInForce(serve.rollout, nowMs) } }
 }
 
-function strategyOf({ constraints, bucket }: Clause, serve: Serve, results: Results, key: string): UnleashStrategy {
-  const strategy = { constraints: [...constraints] }
-  if ('variation' in serve)
-    return { ...strategy, ...drawnBy(bucket?.salt ?? key, bucket, variantAlone(serve.variation, results)) }
+/** A rollout at 0% or 100% does not depend on its hash, except for what contexts without a subject get. */
+function simplifyServe(serve: Serve, flag: FlagDefinition): Serve {
+  if (!('rollout' in serve) || serve.rollout.coverage !== undefined || serve.rollout.schedule) return serve
+  const { algorithm = 'flags', bucketBy = 'targetingKey', weights } = serve.rollout
+  const [only, ...others] = weights.filter(({ weight }) => weight > 0)
+  if (!only || others.length > 0 || algorithm === 'flagd' || algorithm === 'goff') return serve
+  const servesAll = algorithm === 'launchdarkly' || algorithm === 'unleashVariants'
+  if (servesAll || weightWithoutSubject(weights, flag) === only) return { variation: only.variation }
+  if (algorithm === 'unleash' || typeof bucketBy !== 'string') return serve
+  return { rollout: { algorithm: 'unleash', bucketBy, weights } }
+}
+
+/** Returns strategies without their constraints. */
+function buildStrategies(bucket: Clause['bucket'], serve: Serve, results: Results, key: string) {
+  if ('variation' in serve) return [drawnBy(bucket?.salt ?? key, bucket, variantAlone(serve.variation, results))]
   const { rollout } = serve as { rollout: Rollout }
   if (rollout.coverage !== undefined || rollout.schedule)
     throw new Inexpressible('its rollout has a gradual schedule or a coverage')
   const salt = rollout.salt ?? key
   if (rollout.algorithm === 'unleashVariants') {
     if (bucket && bucket.salt !== salt) throw new Inexpressible('its percentages have different salts')
-    return { ...strategy, ...drawnBy(salt, bucket, variantsOf(rollout, results)) }
+    return [drawnBy(salt, bucket, variantsOf(rollout, results))]
   }
   if (bucket) throw new Inexpressible('it has a percentage within a percentage')
-  return { ...strategy, ...onShare(rollout, salt, results) }
+  return stackPercentages(rollout, salt, results)
 }
 
 /**
@@ -174,34 +191,39 @@ function variantAlone(variation: string, results: Results): UnleashVariant[] {
   return variant ? [{ ...variant, weight: 1_000, stickiness: 'default' }] : []
 }
 
-/** Matches a rollout between one variation and `off`, which is a percentage in Unleash. */
-function onShare({ algorithm, bucketBy, weights }: Rollout, salt: string, results: Results) {
+/** Returns a strategy per variation, up to the end of its range. The first match wins, so each gets only its range. */
+function stackPercentages(
+  { algorithm = 'flags', bucketBy, buckets = 100, weights }: Rollout,
+  salt: string,
+  results: Results,
+) {
+  if (algorithm !== 'unleash')
+    throw new Inexpressible(`its percentages use the algorithm "${algorithm}", and Unleash needs "unleash"`)
+  if (buckets !== 100) throw new Inexpressible(`its percentages have ${buckets} buckets, and Unleash has 100`)
   // Contexts without a subject get the last variation, even if its weight is 0.
-  const [first, ...others] = weights.filter(({ weight }, index) => weight > 0 || index === weights.length - 1)
-  const isForAll = others.length === 0
-  const isOn = first !== undefined && results(first.variation).enabled
-  const isSplit = others.some(({ variation }) => results(variation).enabled)
-  if (algorithm === 'flagd' || algorithm === 'goff')
-    throw new Inexpressible('contexts without a subject are excluded from its rollout, and Unleash would include them')
-  if (algorithm !== 'unleash' && !(isForAll && isOn)) {
-    const known = isOn && isSplit ? 'unleashVariants' : 'unleash'
-    throw new Inexpressible(`its percentages use the algorithm "${algorithm ?? 'flags'}", and Unleash needs "${known}"`)
-  }
-  if (!isOn) throw new Inexpressible('its rollout names the off variation first')
-  if (isSplit) throw new Inexpressible('its rollout has several variations, which need the algorithm "unleashVariants"')
-  if (first.weight % 100 !== 0) throw new Inexpressible('its percentage is not a whole number')
-  const share = isForAll ? undefined : { ...(bucketBy !== undefined && { bucketBy }), below: first.weight }
-  return drawnBy(salt, share, variantAlone(first.variation, results))
+  const last = weights.at(-1)
+  const canLackSubject = !['default', 'random'].includes(stickinessOf(bucketBy))
+  const ranges = weights.filter((one) => one.weight > 0 || (one === last && canLackSubject))
+  const end = ranges.findLastIndex(({ variation }) => results(variation).enabled) + 1
+  let below = 0
+  return ranges.slice(0, end).map((range) => {
+    if (!results(range.variation).enabled) throw new Inexpressible('its rollout does not list the off variation last')
+    if (range.weight % 100 !== 0) throw new Inexpressible('its percentage is not a whole number')
+    below += range.weight
+    return drawnBy(salt, range === last ? undefined : { bucketBy, below }, variantAlone(range.variation, results))
+  })
 }
 
 /** Restores the parts of `buckets` from which `weightsOfParts` calculated the weights. */
 function variantsOf({ weights, buckets = 1_000, bucketBy }: Rollout, results: Results): UnleashVariant[] {
   const partAt = (bucket: number) => Math.ceil((bucket * buckets) / bucketsCount)
   let start = 0
-  return weights.map(({ variation, weight }) => {
+  return weights.flatMap(({ variation, weight }) => {
     const result = results(variation)
-    if (!result.enabled || !result.variant)
+    if (!result.enabled || !result.variant) {
+      if (weight === 0) return []
       throw new Inexpressible('its rollout mixes plain on or off with other variations')
+    }
     const parts = partAt(start + weight) - partAt(start)
     start += weight
     return { payload: undefined, ...result.variant, weight: parts, stickiness: stickinessOf(bucketBy) }
