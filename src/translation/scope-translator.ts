@@ -4,14 +4,11 @@ import { yieldEvery } from '../base/pauses/yield-every.ts'
 import type { Scope } from '../base/scope.ts'
 import type { SdkTranslator } from './sdk-format.ts'
 import { withValues } from './sorted-lists.ts'
+import { reasonAgainstChild } from './translate-closest.ts'
 import { digestOf, type Translated, TranslatedFlags, type TranslatedRuleset } from './translated-flags.ts'
 import type { Step, Translation } from './translation.ts'
 
 const tooLarge = 'it is one of the largest flags, and all flags together exceed the limit of the format'
-
-export function reasonAgainstChild({ server }: { readonly server: string }, parent: string): string {
-  return `it depends on "${parent}", which ${server}'s format cannot express`
-}
 
 /** A segment that SDKs receive, with the number of flags that need it. */
 interface SentSegment {
@@ -123,7 +120,7 @@ export class ScopeTranslator<Item> {
   /** Replaces what SDKs have of a flag, which is `sent`, with its current result. */
   #edit(edits: Edits<Item>, key: string, sent: Translated<Item> | undefined, withheldFor: string | undefined): void {
     const result = this.#flags.results.get(key)
-    const reason = typeof result === 'string' ? result : undefined
+    const reason = typeof result === 'string' ? result : result?.mismatch?.reason
     const next = withheldFor === undefined ? this.#flags.translated(key) : undefined
     if (reason !== this.#inexpressible.get(key)) edits.reasons.set(key, reason)
     if (sent || next) edits.items.set(key, next?.item)

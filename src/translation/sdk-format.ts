@@ -18,6 +18,8 @@ export interface SdkTranslator<Item> {
   readonly documentTextMax?: number
   /** Returns the flag in this format, or the reason why there is no equivalent. */
   translate(flag: Flag, scope: Scope, source: TranslationSource): Item | string
+  /** Like `translate`, but contexts without a user ID may get the caller's default. For formats that require one. */
+  translateForKnownUsers?(flag: Flag, scope: Scope, source: TranslationSource): Item | string
   /** Returns what SDKs receive of an item, without its segments. */
   textOf(item: Item): string
   /** Returns the characters that SDKs receive of an item, if responses expand its text. Default: its length. */

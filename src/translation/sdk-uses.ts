@@ -9,14 +9,15 @@ import type { FlagDefinition } from '../evaluation/model/model.ts'
 import { keySchema } from '../evaluation/model/schema.ts'
 import type { Ruleset } from '../evaluation/ruleset/ruleset.ts'
 import type { SdkFormat } from './sdk-format.ts'
+import type { Mismatch } from './translate-closest.ts'
 import type { Translations } from './translations.ts'
 
 type Format = Exclude<DocumentFormat, 'flags'>
 
 /** The SDKs of one server in one environment. */
 export interface Sdks extends Pick<SdkFormat, 'server' | 'algorithms'> {
-  /** Returns why they do not receive a flag. `definitions` has the flags and segments that it refers to. */
-  readonly reasonAgainst: (flag: FlagDefinition, definitions: Existing) => string | undefined
+  /** Returns how they differ from a flag. `definitions` has the flags and segments that it refers to. */
+  readonly findMismatch: (flag: FlagDefinition, definitions: Existing) => Mismatch | undefined
 }
 
 /** Clients can invent scopes. A node records this many that do not exist yet, each until a week without a request. */
@@ -65,9 +66,9 @@ export class SdkUses {
       if (fetched !== namespace || !permissions.seesEnvironment(environment)) return []
       const known = this.#translations.formats.find(({ name }) => name === format)
       if (!known) return []
-      const reasonAgainst: Sdks['reasonAgainst'] = (flag, definitions) =>
-        this.#translations.in(known).reasonAgainst(flag, environment, definitions)
-      return { ...known, environment, reasonAgainst }
+      const findMismatch: Sdks['findMismatch'] = (flag, definitions) =>
+        this.#translations.in(known).findMismatch(flag, environment, definitions)
+      return { ...known, environment, findMismatch }
     })
     return Map.groupBy(all, ({ environment }) => environment)
   }

@@ -6,19 +6,18 @@ import type { Permissions } from '../catalog/audit-log/permissions.ts'
 import type { Surroundings } from '../catalog/warnings/change-warnings.ts'
 import type { Existing } from '../evaluation/compile/check/check-references.ts'
 import { flagsThatNeed } from '../evaluation/model/dependents.ts'
-import { defaultEnvironment, settingsIn } from '../evaluation/model/effective-settings.ts'
+import { defaultEnvironment, pickTargeting, settingsIn } from '../evaluation/model/effective-settings.ts'
 import { renamedTo } from '../evaluation/model/former-key.ts'
 import type { EnvironmentSettings, FlagDefinition, RolloutAlgorithm } from '../evaluation/model/model.ts'
 import { servedIn } from '../evaluation/model/served.ts'
+import { sameJson } from '../evaluation/model/values/same-json.ts'
 import type { Sdks, SdkUses } from './sdk-uses.ts'
+import type { Mismatch } from './translate-closest.ts'
 
 /** Flags that a warning names. */
 const dependentsNamed = 5
 
-/**
- * Warns that the SDKs of an environment do not receive a flag. Their programs would get their own default, without
- * another sign of the mistake.
- */
+/** Warns that an environment's SDKs will serve something other than a flag, which nothing else would reveal. */
 export function sdkWarnings(
   connected: ReadonlyMap<string, readonly Sdks[]>,
   flag: FlagDefinition,
@@ -55,24 +54,24 @@ function* lossesAmong(
   sdks: Sdks,
   { before, after }: Surroundings,
 ): Steps<readonly Warning[]> {
-  const reasons = new Map<FlagDefinition, string>()
+  const mismatches = new Map<FlagDefinition, Mismatch>()
   for (const flag of flags) {
     yield
     const isOn = changed(flag, environment, { enabled: true })
-    const reason = sdks.reasonAgainst(isOn, after)
-    if (reason !== undefined) reasons.set(isOn, reason)
+    const mismatch = sdks.findMismatch(isOn, after)
+    if (mismatch) mismatches.set(isOn, mismatch)
   }
   // A second pass, because only one version of a long segment is cached.
-  for (const flag of reasons.keys()) {
+  for (const [flag, mismatch] of mismatches) {
     yield
-    if (sdks.reasonAgainst(flag, before) !== undefined) reasons.delete(flag)
+    if (sameJson(sdks.findMismatch(flag, before), mismatch)) mismatches.delete(flag)
   }
-  const [first] = reasons
+  const [first] = mismatches
   if (!first) return []
-  const [{ key }, reason] = first
-  const keys = Array.from(reasons.keys(), (flag) => flag.key)
-  const loss = lossText([sdks], firstNames(keys, dependentsNamed), environment)
-  return [{ code: 'SDK_UNSUPPORTED', path: '', message: `${loss} The reason for ${key}: ${reason}.` }]
+  const [{ key }, mismatch] = first
+  const keys = Array.from(mismatches.keys(), (flag) => flag.key)
+  const loss = lossText([sdks], firstNames(keys, dependentsNamed), environment, mismatch)
+  return [{ code: 'SDK_UNSUPPORTED', path: '', message: `${loss} The reason for ${key}: ${mismatch.reason}.` }]
 }
 
 /** Returns one warning for all SDKs of an environment, because a rollout has only one algorithm. */
@@ -85,15 +84,16 @@ function warningOf(
 ): readonly Warning[] {
   // SDKs receive every flag that is off. The mistake would show only after a user turns the flag on.
   const isOn = changed(flag, environment, { enabled: true })
-  const failing = connected.filter(({ reasonAgainst }) => reasonAgainst(isOn, result) !== undefined)
+  const failing = connected.filter(({ findMismatch }) => findMismatch(isOn, result) !== undefined)
   const [first] = failing
-  if (!first) return []
+  const mismatch = first?.findMismatch(isOn, result)
+  if (!first || !mismatch) return []
   const { targeting, pathOf } = settingsIn(flag, environment)
   const { fallthrough } = targeting
-  const isServed = ({ reasonAgainst }: Sdks, algorithm: RolloutAlgorithm) => {
+  const isServed = ({ findMismatch }: Sdks, algorithm: RolloutAlgorithm) => {
     if (!fallthrough || !('rollout' in fallthrough)) return false
     const rollout = { ...fallthrough.rollout, algorithm }
-    return reasonAgainst(changed(isOn, environment, { fallthrough: { rollout } }), result) === undefined
+    return !findMismatch(changed(isOn, environment, { fallthrough: { rollout } }), result)
   }
   const algorithm = first.algorithms.find((one) => connected.every((sdks) => isServed(sdks, one)))
   const isConflict = failing.every((sdks) => sdks.algorithms.some((one) => isServed(sdks, one)))
@@ -102,16 +102,34 @@ function warningOf(
       ? `To fix this, use the algorithm "${algorithm}", which rebuckets users. ${settingAdvice(flag, first)}`
       : isConflict
         ? `No bucketing algorithm works for the ${serversOf(connected)} SDKs at once.`
-        : `This is because ${first.reasonAgainst(isOn, result)}.`
+        : `This is because ${mismatch.reason}.`
   // Responses omit the warnings that a flag already had, so this one must differ when it takes effect.
   const isOnNow = (one: FlagDefinition) => servedIn(one, environment, nodeTime.wallMs()).enabled
-  const start = isOnNow(flag) && !isOnNow(former) ? 'This change turns the flag on. ' : ''
-  const message = `${start}${lossText(failing, flag.key, environment)} ${advice}`
+  const isEdited = !sameJson(pickTargeting(targeting), pickTargeting(settingsIn(former, environment).targeting))
+  const isRepeated =
+    isEdited &&
+    mismatch.fallback !== undefined &&
+    first.findMismatch(changed(former, environment, { enabled: true }), result)
+  const turnsOn = isOnNow(flag) && !isOnNow(former)
+  const start = turnsOn
+    ? 'This change turns the flag on. '
+    : isRepeated
+      ? 'This flag is still not fully supported. '
+      : ''
+  const message = `${start}${lossText(failing, flag.key, environment, mismatch)} ${advice}`
   return [{ code: 'SDK_UNSUPPORTED', path: pathOf('fallthrough'), message, ...(algorithm && { algorithm }) }]
 }
 
-function lossText(sdks: readonly Sdks[], flags: string, environment: string): string {
-  return `Services that use ${serversOf(sdks)} SDKs will not receive ${flags} in ${environment}, and will use the default in their code.`
+function lossText(
+  sdks: readonly Sdks[],
+  flags: string,
+  environment: string,
+  { isOmitted, fallback }: Mismatch,
+): string {
+  const start = `Services that use ${serversOf(sdks)} SDKs will not receive ${flags} in ${environment}`
+  if (isOmitted) return `${start}, and will use the default in their code.`
+  const served = fallback === undefined ? 'the default in their code to some' : `"${fallback}" to some or all`
+  return `${start} exactly as configured, and will serve ${served} users instead.`
 }
 
 function settingAdvice({ namespace }: FlagDefinition, { algorithms: [algorithm] }: Sdks): string {

@@ -13,14 +13,16 @@ import { findUsedSegments } from '../formats/export-source.ts'
 import { type FlagSize, hasLongLists, oversizedFlags } from './oversized-flags.ts'
 import type { SdkTranslator, TranslationSource } from './sdk-format.ts'
 import { changedKeys, findSorted } from './sorted-lists.ts'
+import { type Closest, type Mismatch, translateClosest } from './translate-closest.ts'
 
 export type TranslatedRuleset = Pick<Ruleset, 'compileSegments' | 'environment' | 'faultOf' | 'flags' | 'segments'>
 
-/** A flag with an equivalent in the format. */
+/** A flag with an equivalent or an approximation in the format. */
 export interface Translated<Item> extends FlagSize {
   /** Undefined while the flag is too large to be sent, which frees its memory. */
   item: Item | undefined
   readonly digest: bigint
+  readonly mismatch: Mismatch | undefined
 }
 
 /** The flags that an update has translated, each with its previous translation if it had one. */
@@ -39,7 +41,7 @@ export function digestOf(name: string, text: string): bigint {
 
 /**
  * The translation of each flag of one scope. An update translates a flag only if it has changed, if a flag or segment
- * that it has read has changed, or if a step of its schedule has passed.
+ * that it has read has changed, or if a scheduled step of one of them has passed.
  */
 export class TranslatedFlags<Item> {
   /** The result for each flag: its translation, or the reason why there is none. */
@@ -103,7 +105,7 @@ export class TranslatedFlags<Item> {
     return { replaced, oversized }
   }
 
-  /** Returns undefined for a flag without an equivalent. */
+  /** Returns undefined for a flag that is omitted. */
   translated(key: string): Translated<Item> | undefined {
     const result = this.results.get(key)
     return typeof result === 'string' ? undefined : result
@@ -155,28 +157,26 @@ export class TranslatedFlags<Item> {
    * A former key becomes a copy of its flag if the format cannot refer to the variations of another flag, or cannot
    * express that flag under its new key.
    */
-  #itemOf(flag: Flag, source: TranslationSource): Item | string {
-    const item = this.#format.translate(flag, this.#scope, source)
+  #itemOf(flag: Flag, source: TranslationSource): Closest<Item> | string {
     const current = renamedTo(flag) === undefined ? flag.key : currentKey(flag.key, source.flag)
     const renamed = current === flag.key ? undefined : (source.flag(current) as Flag)
-    if (!renamed) return item
-    this.#noteSchedule(flag.key, renamed, source.nowMs)
-    if (typeof item !== 'string' && typeof this.#format.translate(renamed, this.#scope, source) !== 'string')
-      return item
-    return this.#format.translate({ ...withSalt(renamed, current), key: flag.key }, this.#scope, source)
+    const isExact = (one: Flag) => typeof this.#format.translate(one, this.#scope, source) !== 'string'
+    const needsCopy = renamed && !(isExact(flag) && isExact(renamed))
+    const sent = needsCopy ? { ...withSalt(renamed, current), key: flag.key } : flag
+    return translateClosest(this.#format, sent, this.#scope, source)
   }
 
   #noteSchedule(key: string, flag: Flag, nowMs: number): void {
     const next = scheduledInstants(flag).find(({ atMs }) => atMs > nowMs)
-    if (next) this.#dueMs.set(key, next.atMs)
+    if (next) this.#dueMs.set(key, Math.min(next.atMs, this.#dueMs.get(key) ?? next.atMs))
   }
 
-  #measure(key: string, item: Item): Translated<Item> {
+  #measure(key: string, { item, mismatch }: Closest<Item>): Translated<Item> {
     const text = this.#format.textOf(item)
     const texts = this.#format.segmentsOf?.(item)
     const segments = texts?.size ? Array.from(texts, ([name, { length }]) => [name, length] as const) : noSizes
     const own = this.#format.measure?.(item) ?? text.length
-    const made = { item, own, segments, digest: digestOf(`flag ${key}`, text) }
+    const made = { item, mismatch, own, segments, digest: digestOf(`flag ${key}`, text) }
     const parents = this.#format.parentsOf?.(item) ?? []
     if (parents.length > 0) this.parents.set(key, parents)
     if (hasLongLists(made)) this.#withLongLists.add(key)
@@ -198,9 +198,14 @@ export class TranslatedFlags<Item> {
       this.#dependents.getOrInsertComputed(name, () => new Set()).add(dependent)
       return found
     }
+    const nowMs = nodeTime.wallMs()
     return {
-      nowMs: nodeTime.wallMs(),
-      flag: (key) => noted(`flag ${key}`, findSorted(this.#flags, key)),
+      nowMs,
+      flag: (key) => {
+        const flag = findSorted(this.#flags, key)
+        if (flag) this.#noteSchedule(dependent, flag, nowMs)
+        return noted(`flag ${key}`, flag)
+      },
       segment: (key) => noted(`segment ${key}`, findSorted(this.#segments, key)),
       segmentKeys: () => noted(allSegmentKeys, this.#segmentKeys),
       isSegmentUsed: (key) => {

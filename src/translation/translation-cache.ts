@@ -3,8 +3,9 @@ import type { Scope } from '../base/scope.ts'
 import type { Existing } from '../evaluation/compile/check/check-references.ts'
 import type { Flag, FlagDefinition } from '../evaluation/model/model.ts'
 import { findUsedSegments } from '../formats/export-source.ts'
-import { reasonAgainstChild, ScopeTranslator } from './scope-translator.ts'
+import { ScopeTranslator } from './scope-translator.ts'
 import type { SdkTranslator } from './sdk-format.ts'
+import { type Mismatch, reasonAgainstChild, translateClosest } from './translate-closest.ts'
 import type { TranslatedRuleset } from './translated-flags.ts'
 import type { Translation } from './translation.ts'
 
@@ -76,12 +77,13 @@ export class TranslationCache<Item> {
     return all.filter(({ flags }) => flags > 0)
   }
 
-  /** Returns why SDKs do not receive this version of a flag, which need not be stored. `definitions` has the others. */
-  reasonAgainst(flag: FlagDefinition, environment: string, definitions: Existing): string | undefined {
+  /** Returns how SDKs differ from this version of a flag, which need not be stored. `definitions` has the others. */
+  findMismatch(flag: FlagDefinition, environment: string, definitions: Existing): Mismatch | undefined {
     const { namespace, key } = flag
     const fault = this.#format.omitsInvalid && this.#ruleset.faultOf(namespace, environment, key)
-    if (fault) return `it is invalid: ${fault}`
-    const item = this.#format.translate(
+    if (fault) return { reason: `it is invalid: ${fault}`, isOmitted: true }
+    const closest = translateClosest(
+      this.#format,
       flag as Flag,
       { namespace, environment },
       {
@@ -98,12 +100,14 @@ export class TranslationCache<Item> {
         segmentKeys: () => [],
       },
     )
-    if (typeof item === 'string') return item
-    const parent = this.#format.parentsOf?.(item).find((name) => {
+    if (typeof closest === 'string') return { reason: closest, isOmitted: true }
+    const parent = this.#format.parentsOf?.(closest.item).find((name) => {
       const found = definitions.flag(namespace, name)
-      return found && this.reasonAgainst(found, environment, definitions) !== undefined
+      return found && this.findMismatch(found, environment, definitions)?.isOmitted
     })
-    return parent === undefined ? undefined : reasonAgainstChild(this.#format, parent)
+    return parent === undefined
+      ? closest.mismatch
+      : { reason: reasonAgainstChild(this.#format, parent), isOmitted: true }
   }
 
   #resolve({ namespace, environment: asked }: Scope): { readonly scope: Scope; readonly name: string } {

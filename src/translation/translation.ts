@@ -10,7 +10,7 @@ export interface Translation<Item> {
   readonly items: ReadonlyMap<string, Item>
   /** The segments that the items need. */
   readonly segments: SegmentTexts
-  /** The reason for each flag that SDKs do not receive. */
+  /** The reason for each flag without an exact translation. SDKs receive an approximation if it is in `items`. */
   readonly missing: ReadonlyMap<string, string>
   /** The last changes, newest first. */
   readonly steps: readonly Step<Item>[]

@@ -359,12 +359,14 @@ test('import reads all environments of a running Unleash with an admin token', a
   })
 })
 
-test('list --for shows which flags the SDKs of another server do not receive, and rollout --algorithm avoids it', async () => {
+test("list --for shows which flags a vendor's SDKs cannot evaluate, and rollout --algorithm avoids it", async () => {
   const { run } = await createNodeToAsk()
   await run('create', 'split', '--on')
   await run('rollout', 'split', '10')
   const { out } = await run('list', '--for', 'flagd')
-  expect(out).toBe('FLAG   REASON\nsplit  its percentages use the algorithm "flags", and flagd has only "flagd"\n')
+  expect(out).toBe(
+    'FLAG   REASON\nsplit  its percentages use the algorithm "flags", and flagd has only "flagd" (approximated)\n',
+  )
   await run('delete', 'split')
   await run('create', 'shared', '--on')
   await run('rollout', 'shared', '10', '--algorithm', 'flagd')

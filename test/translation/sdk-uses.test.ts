@@ -40,8 +40,9 @@ test.each(fetches)(
     expect(warning).toContain(`use the algorithm "${algorithm}"`)
     const draft = { key: 'checkout', patch: { description: 'x' }, contexts: [] }
     expect(await warningsOf(['POST', '/whatif', draft])).toHaveLength(1)
-    // A later change of the percentage does not repeat the warning, and the solution ends it.
-    expect(await warningsOf(rollout('search', 30))).toEqual([])
+    // Only a change to the targeting repeats the warning, and the solution ends it.
+    expect(await warningsOf(rollout('search', 30))).toEqual([expect.stringContaining('still not fully supported')])
+    expect(await warningsOf(['PATCH', '/flags/search', { description: 'x' }])).toEqual([])
     const solution = { fallthrough: { rollout: { algorithm } } }
     expect(await warningsOf(['PATCH', '/flags/search', solution])).toEqual([])
     expect(await warningsOf(['POST', '/whatif', { key: 'search', patch: {}, contexts: [] }])).toEqual([])
@@ -68,7 +69,7 @@ test('two kinds of SDKs cause one warning, which recommends no algorithm that br
   const warnings = [{ code: 'SDK_UNSUPPORTED', path: 'fallthrough', message }]
   expect((await send('POST', '/flags/pay/rollout', { percentage: 20 })).json).toHaveProperty('warnings', warnings)
   const forOne = await send('PATCH', '/flags/pay', { fallthrough: { rollout: { algorithm: 'launchdarkly' } } })
-  expect(forOne.json).toHaveProperty('warnings', warnings)
+  expect(forOne.json).toMatchObject({ warnings: [...warnings, { code: 'USERS_REASSIGNED' }] })
 })
 
 test('the requests with which a node prepares flags for flagd do not count as a provider', async () => {

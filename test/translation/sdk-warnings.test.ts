@@ -41,14 +41,20 @@ test.each([
   ['PATCH', '/segments/beta', ['banner'], { if: isNew }],
   ['PUT', '/segments/beta', ['banner'], beta],
   ['POST', '/import', ['banner'], { flags: [], segments: [beta] }],
-] as const)('%s %s warns once that SDKs lose the dependents %j', heavy, async (method, path, lost, body) => {
-  const { received, lossesOf } = await start()
-  const before = await received()
-  expect(await lossesOf(method, path, body)).toEqual([lost.join(', ')])
-  expect([...new Set(before).difference(new Set(await received()))]).toEqual(lost)
-  for (const resource of ['/flags/pay', '/segments/beta'])
-    expect(await lossesOf('PATCH', resource, { description: 'Later' })).toEqual([])
-})
+] as const)(
+  '%s %s warns once that SDKs only approximate the dependents %j',
+  heavy,
+  async (method, path, lost, body) => {
+    const { send, received, lossesOf } = await start()
+    const before = await received()
+    expect(await lossesOf(method, path, body)).toEqual([lost.join(', ')])
+    expect(await received()).toEqual(before)
+    const omitted = lost.map((key) => ({ key, approximated: true }))
+    expect((await send('GET', '/export/omitted?format=launchdarkly')).json).toMatchObject({ omitted })
+    for (const resource of ['/flags/pay', '/segments/beta'])
+      expect(await lossesOf('PATCH', resource, { description: 'Later' })).toEqual([])
+  },
+)
 
 test('a draft and a dry run name the dependents too, once an SDK has connected', async () => {
   const { received, lossesOf } = await start()
@@ -68,11 +74,11 @@ test('a dependent that the same write changes has its own warning', async () => 
 
 test('the users that make a segment too large for providers of GO Feature Flag cause the warning', async () => {
   const { send, lossesOf } = await start()
-  const isReceived = async () =>
-    'banner' in ((await send('POST', '/v1/flag/configuration', {})).json as { flags: object }).flags
+  const hasSegment = async () =>
+    JSON.stringify((await send('POST', '/v1/flag/configuration', {})).json).includes('\\"ann\\"')
   const add = (count: number) =>
     lossesOf('POST', '/segments/beta/users', { add: Array.from({ length: count }, () => crypto.randomUUID()) })
-  await isReceived()
-  expect([await add(2_000), await isReceived()]).toEqual([[], true])
-  expect([await add(6_000), await isReceived()]).toEqual([['banner'], false])
+  await hasSegment()
+  expect([await add(2_000), await hasSegment()]).toEqual([[], true])
+  expect([await add(6_000), await hasSegment()]).toEqual([['banner'], false])
 })

@@ -9,5 +9,6 @@ export const goffFormat: SdkFormat<GoffFlag> = {
   algorithms: ['goff'],
   omitsInvalid: true,
   translate: exportGoff,
+  translateForKnownUsers: (flag, scope, source) => exportGoff(flag, scope, source, { ignoresKeyless: true }),
   textOf: (flag) => JSON.stringify(flag),
 }

@@ -12,12 +12,22 @@ const query = scopeQuery.extend({
 })
 const omittedFlags = () =>
   z.object({
-    omitted: z.array(z.object({ key: z.string(), format: z.enum(vendorFormats), reason: z.string() })),
+    omitted: z.array(
+      z.object({
+        key: z.string(),
+        format: z.enum(vendorFormats),
+        reason: z.string(),
+        approximated: z
+          .literal(true)
+          .optional()
+          .describe('SDKs receive the closest form that gives the feature to nobody extra'),
+      }),
+    ),
   })
 
 /**
  * Adds `GET /export/omitted`, which lists the flags that the formats of other servers cannot express. Their clients
- * return the default of the caller for them.
+ * receive an approximation, or else return the caller's default.
  */
 export function omittedRoute(app: App, { translations }: Pick<RouteServices, 'translations'>): void {
   app.route({
@@ -27,20 +37,21 @@ export function omittedRoute(app: App, { translations }: Pick<RouteServices, 'tr
       access: explaining,
       operation: {
         tag: 'Flags',
-        summary: 'List the flags that third-party SDKs cannot use, and why',
+        summary: 'List the flags that third-party SDKs cannot evaluate exactly, and why',
         responses: { 200: omittedFlags },
       },
     },
     schema: { querystring: query },
     async handler(request) {
       const { namespace, environment, format, key: wanted } = request.query
-      const omitted: { key: string; format: string; reason: string }[] = []
+      const omitted: { key: string; format: string; reason: string; approximated?: true }[] = []
       for (const known of translations.formats) {
         const { name } = known
         if (format !== undefined && name !== format) continue
-        const { missing } = await translations.in(known).of({ namespace, environment })
+        const { missing, items } = await translations.in(known).of({ namespace, environment })
         for (const [flag, reason] of missing)
-          if (wanted === undefined || flag === wanted) omitted.push({ key: flag, format: name, reason })
+          if (wanted === undefined || flag === wanted)
+            omitted.push({ key: flag, format: name, reason, ...(items.has(flag) && { approximated: true }) })
       }
       return { omitted }
     },

@@ -34,10 +34,10 @@ test('flags that a format cannot express are listed with the reason', async () =
   await send('POST', '/flags', { key: 'a', enabled: true, fallthrough: { rollout: { weights: half } } })
   await send('POST', '/flags', { key: 'b', enabled: true })
   const { json, headers } = await send('GET', url)
-  expect(Object.keys((json as { flags: object }).flags)).toEqual(['b'])
+  expect(json).toMatchObject({ flags: { a: { defaultVariant: 'off' }, b: { defaultVariant: 'on' } } })
   expect(headers['flags-warning']).toBe('this SDK does not support 1 flags: a')
   const reason = 'its percentages use the algorithm "flags", and flagd has only "flagd"'
-  const omitted = [{ key: 'a', format: 'flagd', reason }]
+  const omitted = [{ key: 'a', format: 'flagd', reason, approximated: true }]
   expect((await send('GET', '/export/omitted?format=flagd')).json).toEqual({ omitted })
   expect((await send('GET', '/export/omitted?key=a')).json).toMatchObject({
     omitted: [omitted[0], { format: 'goff' }, { format: 'launchdarkly' }, { format: 'unleash' }],

@@ -46,7 +46,7 @@ test('the version of a flag increases with each change and fits 31 bits', async 
   expect(after).toBeLessThan(2 ** 31)
 })
 
-test('a flag without an equivalent is omitted with its children, and named in a header and the log', async () => {
+test('a flag without an equivalent is approximated, and named with its children in a header and the log', async () => {
   const { send, log } = await createTestbed()
   await send('POST', '/flags', { key: 'shared', rolloutPercentage: 25 })
   await send('POST', '/flags', { key: 'child', enabled: true, prerequisites: [{ flag: 'shared', variations: ['on'] }] })
@@ -57,8 +57,9 @@ test('a flag without an equivalent is omitted with its children, and named in a 
   })
   await send('POST', '/flags', { key: 'complete', rolloutPercentage: 100 })
   const response = await send('GET', latest)
-  expect(Object.keys((response.json as { flags: object }).flags)).toEqual(['complete'])
-  expect(response.headers['flags-warning']).toBe('this SDK does not support 3 flags: shared, child, grandchild')
+  expect(Object.keys((response.json as { flags: object }).flags)).toEqual(['child', 'complete', 'grandchild', 'shared'])
+  expect(response.json).toHaveProperty('flags.shared.fallthrough', { variation: 1 })
+  expect(response.headers['flags-warning']).toBe('this SDK does not support 3 flags: child, grandchild, shared')
   const flags = { shared: expect.stringContaining('algorithm'), child: expect.stringContaining('"shared"') }
   expect(log).toContainEqual(expect.objectContaining({ flags: expect.objectContaining(flags) }))
 })

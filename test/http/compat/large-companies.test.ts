@@ -125,7 +125,9 @@ test('a full cache drops the scope that was not used for longest', async () => {
   const [a, b, c] = company.environments.map((environment) => ({ namespace: 'team-0', environment }))
   for (const scope of [a, b, a, c]) await cache.of(scope!)
   expect([a, b, c].map((scope) => cache.known(scope!) !== undefined)).toEqual([true, false, true])
-  expect(translated).toHaveLength(3 * catalog.ruleset.flags('team-0').length)
+  const cached = translated.splice(0)
+  for (const scope of [a, b, c]) await new TranslationCache(format, catalog.ruleset).of(scope!)
+  expect(cached).toEqual(translated)
 })
 
 test('a translation that has followed changes equals a new one', async () => {

@@ -21,7 +21,7 @@ interface ListOptions {
 }
 
 interface OmittedFlags {
-  readonly omitted: readonly { readonly key: string; readonly reason: string }[]
+  readonly omitted: readonly { readonly key: string; readonly reason: string; readonly approximated?: true }[]
 }
 
 /** `list`, `get` and `delete`. */
@@ -35,7 +35,7 @@ export function addFlagCommands(program: Command, start: Start): void {
     .addOption(
       new Option(
         '--for <format>',
-        'list the flags that flagd, goff, launchdarkly or unleash SDKs cannot use in one environment, and why',
+        'list the flags that flagd, goff, launchdarkly or unleash SDKs cannot evaluate exactly in one environment, and why',
       ).conflicts(['prefix', 'tag']),
     )
   addConnectionOptions(list, 'namespace', 'environments').action(
@@ -45,7 +45,10 @@ export function addFlagCommands(program: Command, start: Start): void {
         const query = { namespace, environment, format }
         const { omitted } = (await api.request({ method: 'GET', path: '/export/omitted', query })) as OmittedFlags
         await warnOfImpliedDefault(session)
-        const rows = omitted.map(({ key, reason }) => [key, reason])
+        const rows = omitted.map(({ key, reason, approximated }) => [
+          key,
+          approximated ? `${reason} (approximated)` : reason,
+        ])
         return print({ omitted }, () =>
           rows.length > 0 ? formatTable([['FLAG', 'REASON'], ...rows]) : `${format} clients receive all flags.\n`,
         )

@@ -24,12 +24,13 @@ import { writeQuery } from './write-query.ts'
 /**
  * Translates a flag to GO Feature Flag's format with the same value for every context. Returns a text with the reason
  * if there is no equivalent. Reverses `translateGoff`. Conditions without an equivalent in its query language become
- * JsonLogic.
+ * JsonLogic. With `ignoresKeyless`, contexts without the bucketing key may get the caller's default instead.
  */
 export function exportGoff(
   flag: FlagDefinition,
   { environment }: EnvironmentScope,
   source: ExportSource,
+  { ignoresKeyless = false } = {},
 ): GoffFlag | string {
   try {
     const { metadata, tags = [] } = flag
@@ -41,7 +42,7 @@ export function exportGoff(
     const version = tags.find((tag) => tag.startsWith('version:'))?.slice('version:'.length)
     return {
       variations,
-      ...targetingOf({ ...flag, variations }, settings, new FlagLogic(source, environment, dialect)),
+      ...targetingOf({ ...flag, variations }, settings, new FlagLogic(source, environment, dialect), ignoresKeyless),
       ...(version !== undefined && { version }),
       ...(metadata && { metadata }),
     }
@@ -65,7 +66,12 @@ const dialect: FlagDialect = {
 
 type Targeting = Pick<GoffFlag, 'targeting' | 'defaultRule' | 'disable' | 'bucketingKey'>
 
-function targetingOf(flag: FlagDefinition, settings: EffectiveSettings, logic: FlagLogic): Targeting {
+function targetingOf(
+  flag: FlagDefinition,
+  settings: EffectiveSettings,
+  logic: FlagLogic,
+  ignoresKeyless: boolean,
+): Targeting {
   const first = logic.firstBranches(flag, settings).filter(([condition]) => condition !== false)
   const [anyVariation = ''] = Object.keys(flag.variations)
   if (first[0]?.[0] === true) {
@@ -80,8 +86,12 @@ function targetingOf(flag: FlagDefinition, settings: EffectiveSettings, logic: F
   )
   const last = all.findIndex((rule) => isAlways(rule.if))
   if (last < 0) throw new Inexpressible('users without a matching rule get no variation')
-  const reachable = all.slice(0, last + 1)
-  const { bucketBy, isGuarded } = bucketingOf(reachable, first.length > 0, flag)
+  const reachable = all.slice(0, last + 1).filter((rule) => !ignoresKeyless || !guardedAttribute(rule, true, flag))
+  const { bucketBy, isGuarded, losesKeyless } = bucketingOf(reachable, first.length > 0, flag)
+  if (losesKeyless && !ignoresKeyless)
+    throw new Inexpressible(
+      `it has percentages, and users without "${bucketBy}" would lose the variation of its other rules`,
+    )
   const served = (isGuarded ? reachable.slice(1) : reachable).map(
     (rule): GoffRule => ({
       ...resultOf(rule.serve, flag),
@@ -110,7 +120,7 @@ function bucketingOf(
   rules: readonly Rule[],
   hasMore: boolean,
   flag: FlagDefinition,
-): { bucketBy: string; isGuarded: boolean } {
+): { bucketBy: string; isGuarded: boolean; losesKeyless: boolean } {
   const splits = rules.flatMap(({ serve }) => ('rollout' in serve ? [serve.rollout] : []))
   const [guard] = rules
   const guarded = guard && guardedAttribute(guard, splits.length > 0, flag)
@@ -120,12 +130,8 @@ function bucketingOf(
   ])
   if (names.size > 1) throw new Inexpressible('its percentages identify users by several attributes')
   const [bucketBy = 'targetingKey'] = names
-  if (guarded && !hasMore) return { bucketBy, isGuarded: true }
-  if (splits.length > 0 && (hasMore || splits.length < rules.length))
-    throw new Inexpressible(
-      `it has percentages, and users without "${bucketBy}" would lose the variation of its other rules`,
-    )
-  return { bucketBy, isGuarded: false }
+  if (guarded && !hasMore) return { bucketBy, isGuarded: true, losesKeyless: false }
+  return { bucketBy, isGuarded: false, losesKeyless: splits.length > 0 && (hasMore || splits.length < rules.length) }
 }
 
 /** Returns the attribute of the rule that `translateGoff` adds for contexts without it. */

@@ -1,0 +1,123 @@
+import type { Scope } from '../base/scope.ts'
+import { isOnAt } from '../evaluation/compile/time/schedule.ts'
+import { pickTargeting, settingsIn } from '../evaluation/model/effective-settings.ts'
+import type { Flag, FlagDefinition, Serve, Targeting } from '../evaluation/model/model.ts'
+import { weightsOf } from '../evaluation/model/served.ts'
+import { approximateFlag, findFallback } from '../formats/approximate-flag.ts'
+import type { SdkTranslator, TranslationSource } from './sdk-format.ts'
+
+/** How what SDKs serve differs from a flag. */
+export interface Mismatch {
+  readonly reason: string
+  /** The variation that some users get instead of theirs. Without it, they get the default in the caller's code. */
+  readonly fallback?: string
+  /** True if SDKs do not receive the flag at all. */
+  readonly isOmitted?: boolean
+}
+
+export interface Closest<Item> {
+  readonly item: Item
+  /** Undefined if the translation is exact. */
+  readonly mismatch?: Mismatch
+}
+
+/** The reasons that a mismatch names. */
+const reasonsMax = 3
+
+export function reasonAgainstChild({ server }: { readonly server: string }, parent: string): string {
+  return `it depends on "${parent}", which ${server}'s format cannot express`
+}
+
+/**
+ * Translates a flag exactly if possible, and otherwise to the closest form that gives the feature to nobody extra.
+ * Returns the reason if there is no such form. The result holds until the next scheduled step of the flag or a parent.
+ */
+export function translateClosest<Item>(
+  format: SdkTranslator<Item>,
+  root: Flag,
+  scope: Scope,
+  source: TranslationSource,
+): Closest<Item> | string {
+  const parentMismatches = new Map<string, Mismatch | undefined>()
+
+  function findParentMismatch(key: string): Mismatch | undefined {
+    if (!parentMismatches.has(key)) {
+      // A merge of valid writes can leave circular prerequisites.
+      parentMismatches.set(key, undefined)
+      const parent = source.flag(key)
+      const closest = parent && translateWithParents(parent as Flag)
+      if (typeof closest === 'object') parentMismatches.set(key, closest.mismatch)
+    }
+    return parentMismatches.get(key)
+  }
+
+  function translateWithParents(flag: Flag): Closest<Item> | string {
+    const closest = translateAlone(format, flag, scope, source)
+    if (typeof closest === 'string') return closest
+    const parent = format.parentsOf?.(closest.item).find(findParentMismatch)
+    if (parent === undefined) return closest
+    const current = resolveSettings(flag, scope.environment, source.nowMs)
+    const fallback = findFallback(current)
+    const mismatch = { reason: reasonAgainstChild(format, parent), fallback }
+    // Too many users get a parent's fallback, so a prerequisite that accepts it would let them in.
+    const admitsExtra = current.prerequisites?.some(({ flag: key, variations }) =>
+      variations.some((variation) => variation === findParentMismatch(key)?.fallback),
+    )
+    if (!admitsExtra) return { mismatch, ...closest }
+    if (fallback === undefined) return mismatch.reason
+    const item = format.translate(retarget(current, { fallthrough: { variation: fallback } }), scope, source)
+    return typeof item === 'string' ? item : { item, mismatch }
+  }
+
+  return translateWithParents(root)
+}
+
+function translateAlone<Item>(
+  format: SdkTranslator<Item>,
+  flag: Flag,
+  scope: Scope,
+  source: TranslationSource,
+): Closest<Item> | string {
+  const exact = format.translate(flag, scope, source)
+  if (typeof exact !== 'string') return { item: exact }
+  const current = resolveSettings(flag, scope.environment, source.nowMs)
+  const reason = format.translate(current, scope, source)
+  if (typeof reason !== 'string') return { item: reason }
+  const { translateForKnownUsers } = format
+  const forKnownUsers = translateForKnownUsers?.(current, scope, source) ?? reason
+  if (typeof forKnownUsers !== 'string') return { item: forKnownUsers, mismatch: { reason } }
+  const fallback = findFallback(current)
+  if (fallback === undefined) return reason
+  const translate = (targeting: Targeting) =>
+    (translateForKnownUsers ?? format.translate)(retarget(current, targeting), scope, source)
+  const { targeting, problems } = approximateFlag(current, fallback, source, (candidate) => {
+    const result = translate(candidate)
+    return typeof result === 'string' ? result : undefined
+  })
+  const item = translate(targeting)
+  if (typeof item === 'string') return item
+  return { item, mismatch: { reason: problems.slice(0, reasonsMax).join('; ') || reason, fallback } }
+}
+
+/** Returns the flag as it is in one environment until its next scheduled step. */
+function resolveSettings(flag: Flag, environment: string, nowMs: number): Flag {
+  function resolveServe(serve: Serve): Serve {
+    if (!('rollout' in serve) || serve.rollout.curve === 'linear') return serve
+    const { schedule: _s, curve: _c, ...rollout } = serve.rollout
+    return { rollout: { ...rollout, weights: weightsOf(serve, nowMs) } }
+  }
+  const settings = settingsIn(flag, environment)
+  const { rules, fallthrough } = settings.targeting
+  const { environments: _e, switchSchedule: _s, ...shared } = flag
+  return {
+    ...shared,
+    ...pickTargeting(settings.targeting),
+    enabled: isOnAt(settings, nowMs),
+    rules: rules?.map((rule) => ({ ...rule, serve: resolveServe(rule.serve) })),
+    fallthrough: fallthrough && resolveServe(fallthrough),
+  }
+}
+
+function retarget<T extends FlagDefinition>(flag: T, { prerequisites, overrides, rules, fallthrough }: Targeting): T {
+  return { ...flag, prerequisites, overrides, rules, fallthrough }
+}
