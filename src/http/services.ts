@@ -4,7 +4,7 @@ import type { FastifyReply, FastifyRequest } from 'fastify'
 import type { Logger } from 'pino'
 import type { Scope } from '../base/scope.ts'
 import type { Catalog } from '../catalog/ports.ts'
-import type { Warn, WarningCollector } from '../catalog/warnings/change-warnings.ts'
+import type { Warn, WarningCollector, WarnOfDependents } from '../catalog/warnings/change-warnings.ts'
 import type { ClientCensus } from '../counters/client-census.ts'
 import type { KeyUses } from '../counters/key-uses.ts'
 import type { AnonymousRequests } from '../counters/metering/anonymous-requests.ts'
@@ -73,6 +73,8 @@ export interface HttpFeature {
   readonly observer?: OutcomeObserver
   /** Returns warnings about a flag after a write, a dry run or a proposal. */
   readonly warnings?: Warn<FlagDefinition>
+  /** Returns warnings about the applications that depend on what a write changes. */
+  readonly dependentWarnings?: WarnOfDependents
   /** Returns problems for `GET /mesh`, about the namespaces and environments that the caller sees. */
   hints?(isInView: (scope: Scope) => boolean): Promise<readonly string[]>
   /** Adds metrics to `GET /metrics`. */

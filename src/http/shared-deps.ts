@@ -149,7 +149,12 @@ export function createSharedDeps(
         ...sdkWarnings(sdkUses.connected(flag.namespace, permissions), flag, result, former),
         ...anonymous.warningsOf(flag, permissions),
       ],
-      ofUnwritten: (write, permissions) => dependentSdkWarnings(sdkUses, write, permissions),
+      *ofUnwritten(write, permissions) {
+        const warnings = [...(yield* dependentSdkWarnings(sdkUses, write, permissions))]
+        for (const { dependentWarnings } of features)
+          if (dependentWarnings) warnings.push(...(yield* dependentWarnings(write, permissions)))
+        return warnings
+      },
     }),
     version,
     isAdmitted: admission(callers, deps),

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { createMesh } from './scripted-mesh.ts'
 
-test.each(['segments'])('an empty `%s` names its namespace and the others', async (command) => {
+test.each(['list', 'rollouts', 'segments'])('an empty `%s` names its namespace and the others', async (command) => {
   const { run } = await createMesh('create tax -n billing')
   expect((await run(command)).out).toContain('Searched only the namespace default. Use -n to look in billing.')
 })

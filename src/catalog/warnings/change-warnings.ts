@@ -34,7 +34,7 @@ export interface Surroundings {
   readonly after: Existing
 }
 
-/** Returns warnings about flags that a write affects without changing them. */
+/** Returns warnings about the flags and applications that a write affects without changing them. */
 export type WarnOfDependents = (write: Surroundings, permissions: Permissions) => Steps<readonly Warning[]>
 
 /** Returns the warnings that a write of one resource causes. */
@@ -49,7 +49,7 @@ export interface WarningCollector {
   readonly ofDraft: WarnOfWrite<FlagDefinition>
   readonly ofFlag: WarnOfWrite<FlagDefinition>
   readonly ofSegment: WarnOfWrite<SegmentDefinition>
-  /** Returns only the warnings about flags that depend on the changed flags and segments. */
+  /** Returns only the warnings about flags and applications that depend on the changed flags and segments. */
   ofDependents(changes: readonly ResourceChange[], permissions: Permissions): Promise<readonly Warning[]>
   /**
    * Returns the warnings that the changed flags and segments did not have. Paths start with the key, as in

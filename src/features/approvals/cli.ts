@@ -15,6 +15,7 @@ import {
 } from '../../cli/connection/session.ts'
 import { ago, utcTime } from '../../cli/output/ago.ts'
 import { restrictedPlace } from '../../cli/output/change-text.ts'
+import { formatImpact } from '../../cli/output/impact-text.ts'
 import { describeReport } from '../../cli/output/import-report.ts'
 import { formatPlan } from '../../cli/output/plan.ts'
 import { formatList } from '../../cli/output/table.ts'
@@ -93,7 +94,11 @@ export function addProposalCommands(program: Command, start: Start): void {
 
   withId('show', 'show a proposal and its reviews').action(
     start(async ({ api, print, terminal }, id: string) => {
-      const proposal = (await api.request({ method: 'GET', path: pathOf('proposals', id) })) as Proposal
+      const proposal = (await api.request({
+        method: 'GET',
+        path: pathOf('proposals', id),
+        optionalQuery: { impact: 'true' },
+      })) as Proposal
       await print(proposal, () => describeProposal(proposal, terminal))
     }),
   )
@@ -200,6 +205,7 @@ function describeProposal(proposal: Proposal, terminal: Terminal): string {
   })
   return [
     `${url}\n${state}, proposed by ${printable(author.name)}${reason === undefined ? '' : `: ${printable(reason)}`}\n`,
+    formatImpact(proposal.impact),
     ...plansOf(proposal),
     describeReport(
       {

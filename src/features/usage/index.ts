@@ -1,4 +1,5 @@
 import type { Feature, NodeServices } from '../../node/feature.ts'
+import { warnOfDeletions } from './deletion-warnings.ts'
 import { addStaleMetric } from './metrics.ts'
 import { Usage } from './model/usage.ts'
 import { usageReportsRoute } from './report-routes.ts'
@@ -15,12 +16,14 @@ export interface UsageFeature extends Feature {
 }
 
 /** Reports how often each flag is evaluated in the whole mesh, and which flags are stale. */
-export function usageFeature({ catalog, counters, counting, keyUses }: NodeServices): UsageFeature {
+export function usageFeature({ catalog, counters, counting, keyUses, now }: NodeServices): UsageFeature {
   const usage = new Usage(counters, counting.evaluations)
   const staleFlags = async () => (await staleReport(catalog, usage, { days: staleDays, keyUses })).flags
   return {
     counts: usage,
     staleFlags,
+    dependentWarnings: ({ changes }, permissions) =>
+      warnOfDeletions({ catalog, keyUses, now, usage }, changes, permissions),
     browserRoutes: { '/usage': usageReportsRoute },
     routes(app, services) {
       usageRoutes(app, { ...services, usage })

@@ -4,6 +4,7 @@ import { printable } from '../../base/text/printable.ts'
 import { CommandError } from '../../cli/command-error.ts'
 import { pathOf } from '../../cli/connection/api-client.ts'
 import { describeSearch } from '../../cli/connection/describe-search.ts'
+import { DryRunOption } from '../../cli/connection/dry-run.ts'
 import { readAvailable } from '../../cli/connection/read-optional.ts'
 import { addConnectionOptions, reasonOption, type Session, type Start } from '../../cli/connection/session.ts'
 import { confirmed } from '../../cli/input/confirm.ts'
@@ -34,6 +35,7 @@ export function addUserCommand(program: Command, start: Start): void {
       'attributes that identify users, in addition to the usual ones such as userId and email',
     )
     .option('--yes', 'skip the confirmation')
+    .addOption(new DryRunOption())
     .addOption(reasonOption().default('Remove a user'))
   addConnectionOptions(command, 'namespaces').action(
     start(async (session, id: string, { remove, attribute, yes, reason }: UserOptions) => {

@@ -5,6 +5,7 @@ import { formerKeyIn } from '../../../evaluation/model/rename-reason.ts'
 import type { ApiResponse } from '../../../schemas/responses.ts'
 import { RejectedError } from '../../command-error.ts'
 import { pathOf } from '../../connection/api-client.ts'
+import { DryRunOption } from '../../connection/dry-run.ts'
 import { readNodeNames } from '../../connection/read-node-names.ts'
 import { resolveNamespace } from '../../connection/resolve-namespace.ts'
 import { addConnectionOptions, reasonOption, type Session, type Start } from '../../connection/session.ts'
@@ -45,6 +46,7 @@ export function addHistoryCommands(program: Command, start: Start): void {
     .argument('<key>', 'flag key')
     .argument('<version>', 'a version from flags-mesh history')
     .description('restore an earlier version of a flag')
+    .addOption(new DryRunOption())
     .addOption(reasonOption())
   addConnectionOptions(rollback, 'namespace').action(
     start(async ({ api, namespace, print }, key: string, version: string, { reason }: { reason?: string }) => {

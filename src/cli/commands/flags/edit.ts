@@ -16,6 +16,7 @@ import { typeOfValues } from '../../../evaluation/model/values/typed-values.ts'
 import { weightWithoutSubject } from '../../../evaluation/model/without-subject.ts'
 import { CommandError, RejectedError } from '../../command-error.ts'
 import { pathOf } from '../../connection/api-client.ts'
+import { DryRunOption } from '../../connection/dry-run.ts'
 import { flagsNamed } from '../../connection/read-pages.ts'
 import { addConnectionOptions, formerYesOption, reasonOption, type Start } from '../../connection/session.ts'
 import { multipleValues, splitSetting, variationValue, type Warn } from '../../input/patch-from.ts'
@@ -76,6 +77,7 @@ export function addRolloutCommand(program: Command, start: Start): void {
       '--keep-existing [attribute]',
       'let existing users keep their variation, based on a date attribute or on "assigned" (the default)',
     )
+    .addOption(new DryRunOption())
     .addOption(reasonOption())
   addConnectionOptions(rollout, 'namespace', 'environment').action(
     start(async (session, key: string, parts: readonly string[], options: RolloutOptions) => {
@@ -197,6 +199,7 @@ export function addCreateCommand(program: Command, start: Start): void {
     .option('--server-only', 'hide the flag from browser apps')
     .option('--on', 'enable the flag')
     .addOption(formerYesOption())
+    .addOption(new DryRunOption())
     .addOption(reasonOption())
   addConnectionOptions(create, 'namespace').action(
     start(async (session, key: string, { on, reason, tag, variation, ...rest }: CreateOptions) => {

@@ -2,17 +2,27 @@ import { type Command, Option } from 'commander'
 import { clusterNow } from '../../../base/cluster-clock.ts'
 import { columnsOf, printable } from '../../../base/text/printable.ts'
 import type { Flag } from '../../../evaluation/model/model.ts'
+import { RejectedError } from '../../command-error.ts'
 import { pathOf } from '../../connection/api-client.ts'
+import { describeSearch } from '../../connection/describe-search.ts'
+import { DryRunOption } from '../../connection/dry-run.ts'
 import { warnOfImpliedDefault } from '../../connection/read-environments.ts'
 import { readPages } from '../../connection/read-pages.ts'
 import { readHeldStops, reportStops } from '../../connection/read-stops.ts'
-import { addConnectionOptions, reasonOption, type Start, scopeOptions, yamlOf } from '../../connection/session.ts'
+import {
+  addConnectionOptions,
+  reasonOption,
+  type Session,
+  type Start,
+  scopeOptions,
+  yamlOf,
+} from '../../connection/session.ts'
 import { confirmed } from '../../input/confirm.ts'
 import { ago } from '../../output/ago.ts'
 import { describeState } from '../../output/flag-state.ts'
+import { formatImpact } from '../../output/impact-text.ts'
 import { formatTable } from '../../output/table.ts'
 import { addBulkCommands, change, hasEnvironment } from './bulk.ts'
-import { usageWarnings } from './usage-warnings.ts'
 
 interface ListOptions {
   readonly prefix?: string
@@ -54,7 +64,10 @@ export function addFlagCommands(program: Command, start: Start): void {
         )
       }
       const flags = await readPages<Flag>(api, 'flags', { namespace, prefix, tag })
-      if (flags.length === 0) return print({ flags }, () => `${printable(noFlagText(namespace, prefix, tag))}\n`)
+      if (flags.length === 0) {
+        const searched = await describeSearch(session, { covers: 'namespace' })
+        return print({ flags }, () => `${printable(noFlagText(namespace, prefix, tag))}\n${searched}`)
+      }
       if (environment !== undefined && !hasEnvironment(flags, environment))
         warn(`no flag has the environment ${environment}`)
       const listed = new Set(flags.map(({ key }) => key))
@@ -80,20 +93,38 @@ export function addFlagCommands(program: Command, start: Start): void {
     .command('delete')
     .argument('<keys...>', 'flag keys')
     .description('delete flags; restore brings them back')
+    .addOption(new DryRunOption())
     .addOption(reasonOption())
     .option('--yes', 'skip the confirmation')
   addConnectionOptions(remove, 'namespace').action(
-    start(async (session, keys: readonly string[], { reason, yes }: { reason?: string; yes?: boolean }) => {
-      const { api, namespace, print, terminal } = session
-      const [key = '', ...others] = keys
-      for (const warning of await usageWarnings(session, keys)) session.warn(warning)
-      await confirmed(`Delete ${keys.join(', ')}, in every environment?`, terminal, yes)
-      if (others.length > 0) await change(session, Object.fromEntries(keys.map((one) => [one, null])), { reason })
-      else await api.request({ method: 'DELETE', path: pathOf('flags', key), query: { namespace, reason } })
-      await print({ deleted: others.length > 0 ? keys : key }, () => `Deleted ${keys.join(', ')}.\n`)
-    }),
+    start(
+      async (
+        session,
+        keys: readonly string[],
+        { reason, yes, dryRun }: { reason?: string; yes?: boolean; dryRun?: boolean },
+      ) => {
+        const { api, namespace, print, terminal } = session
+        const [key = '', ...others] = keys
+        const deletions = Object.fromEntries(keys.map((one) => [one, null]))
+        if (!dryRun) await previewDeletion(session, deletions)
+        await confirmed(`Delete ${keys.join(', ')}, in every environment?`, terminal, yes)
+        if (others.length > 0) await change(session, deletions, { reason })
+        else await api.request({ method: 'DELETE', path: pathOf('flags', key), query: { namespace, reason } })
+        await print({ deleted: others.length > 0 ? keys : key }, () => `Deleted ${keys.join(', ')}.\n`)
+      },
+    ),
   )
   addBulkCommands(program, start)
+}
+
+/** Says who loses the flags, and whether they are in use. If the node objects, the deletion itself reports why. */
+async function previewDeletion(session: Session, deletions: Readonly<Record<string, null>>): Promise<void> {
+  const report = await change(session, deletions, { dryRun: true }).catch((error) => {
+    if (!(error instanceof RejectedError)) throw error
+  })
+  if (!report) return
+  session.printPlan(formatImpact(report.impact))
+  for (const { code, message } of report.warnings ?? []) if (code === 'FLAG_IN_USE') session.warn(message)
 }
 
 /** Explains an empty list by its filters, or names the command for the first flag. */

@@ -7,6 +7,7 @@ import type { Flag, TimeWindow } from '../../../evaluation/model/model.ts'
 import { weekdays } from '../../../evaluation/model/names.ts'
 import { CommandError } from '../../command-error.ts'
 import { pathOf } from '../../connection/api-client.ts'
+import { DryRunOption } from '../../connection/dry-run.ts'
 import { editFlag } from '../../connection/edit-flags.ts'
 import { addConnectionOptions, reasonOption, type Start } from '../../connection/session.ts'
 import { warningsOf } from '../../output/warnings-of.ts'
@@ -28,6 +29,7 @@ export function addHoursCommand(program: Command, start: Start): void {
     .option('--days <names>', 'such as mon-fri or sat,sun (default: every day)')
     .option('--time-zone <name>', 'such as Europe/Berlin (default: UTC)')
     .option('--always', 'remove the hours')
+    .addOption(new DryRunOption())
     .addOption(reasonOption())
   addConnectionOptions(hours, 'namespace', 'environment').action(
     start(async (session, named: string, time: string | undefined, options: HoursOptions) => {

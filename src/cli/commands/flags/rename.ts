@@ -1,6 +1,7 @@
 import type { Command } from 'commander'
 import type { Renamed } from '../../../schemas/renamed.ts'
 import { pathOf } from '../../connection/api-client.ts'
+import { DryRunOption } from '../../connection/dry-run.ts'
 import { addConnectionOptions, reasonOption, type Start, scopeOptions } from '../../connection/session.ts'
 
 /** `rename`. */
@@ -10,6 +11,7 @@ export function addRenameCommand(program: Command, start: Start): void {
     .argument('<old>', 'flag key')
     .argument('<new>', 'new key')
     .description('rename a flag; users keep their variation, and the old key works as an alias until you delete it')
+    .addOption(new DryRunOption())
     .addOption(reasonOption())
   addConnectionOptions(command, 'namespace').action(
     start(async (session, old: string, to: string, { reason }: { readonly reason?: string }) => {

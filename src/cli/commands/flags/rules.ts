@@ -7,6 +7,7 @@ import { percentageServe } from '../../../evaluation/model/values/percentage.ts'
 import { sameJson } from '../../../evaluation/model/values/same-json.ts'
 import { CommandError } from '../../command-error.ts'
 import { pathOf } from '../../connection/api-client.ts'
+import { DryRunOption } from '../../connection/dry-run.ts'
 import { editFlag } from '../../connection/edit-flags.ts'
 import {
   addConnectionOptions,
@@ -72,6 +73,7 @@ export function addRuleCommands(program: Command, start: Start): void {
     .option('--first', 'insert before the other rules')
     .addOption(onlyOption())
     .addHelpText('after', example)
+    .addOption(new DryRunOption())
     .addOption(reasonOption())
     .action(
       start((session, named: string, options: AddOptions) =>
@@ -110,6 +112,7 @@ export function addRuleCommands(program: Command, start: Start): void {
 
   about('remove', 'remove a rule')
     .argument('<rule>', 'number or ID from flags-mesh rule list')
+    .addOption(new DryRunOption())
     .addOption(reasonOption())
     .action(
       start((session, named: string, id: string, { reason }: { reason?: string }) =>

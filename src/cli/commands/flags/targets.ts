@@ -5,6 +5,7 @@ import { defaultEnvironment, settingsIn } from '../../../evaluation/model/effect
 import type { Flag } from '../../../evaluation/model/model.ts'
 import { CommandError } from '../../command-error.ts'
 import { pathOf } from '../../connection/api-client.ts'
+import { DryRunOption } from '../../connection/dry-run.ts'
 import { editFlag } from '../../connection/edit-flags.ts'
 import { addConnectionOptions, reasonOption, type Start, scopeOptions } from '../../connection/session.ts'
 import { placeOf } from '../../output/change-text.ts'
@@ -30,6 +31,7 @@ export function addTargetCommand(program: Command, start: Start): void {
     .addOption(onlyOption().conflicts('remove'))
     .option('--remove', 'stop targeting them, so that the rules apply again')
     .option('--by <attribute>', 'identify them by another attribute', 'targetingKey')
+    .addOption(new DryRunOption())
     .addOption(reasonOption())
   addConnectionOptions(command, 'namespace', 'environment').action(
     start(

@@ -2,6 +2,7 @@ import type { Command } from 'commander'
 import { parseList } from '../../../base/text/list-text.ts'
 import { CommandError, RejectedError } from '../../../cli/command-error.ts'
 import { pathOf } from '../../../cli/connection/api-client.ts'
+import { DryRunOption } from '../../../cli/connection/dry-run.ts'
 import { editFlag } from '../../../cli/connection/edit-flags.ts'
 import {
   addConnectionOptions,
@@ -33,6 +34,7 @@ export function addExperimentCommand(program: Command, start: Start): void {
     .option('--event <names...>', 'start an experiment with the events that you want to increase')
     .option('--control <variation>', 'compare with this variation (default: the off variation)')
     .option('--end', 'end the experiment')
+    .addOption(new DryRunOption())
     .addOption(reasonOption())
   addConnectionOptions(experiment, 'namespace', 'environment').action(
     start(async (session, key: string, options: ExperimentOptions) => {

@@ -4,6 +4,7 @@ import { listed } from '../../../authoring/description/words.ts'
 import { printable } from '../../../base/text/printable.ts'
 import { CommandError } from '../../../cli/command-error.ts'
 import { pathOf } from '../../../cli/connection/api-client.ts'
+import { DryRunOption } from '../../../cli/connection/dry-run.ts'
 import { editFlag } from '../../../cli/connection/edit-flags.ts'
 import { readAvailable } from '../../../cli/connection/read-optional.ts'
 import { readHeldStops, reportStops } from '../../../cli/connection/read-stops.ts'
@@ -54,6 +55,7 @@ export function addGuardCommands(program: Command, start: Start): void {
       .usage('[options] <key> --event <name>')
       .argument('[key]', 'flag key')
       .option('--event <name>', 'an event that services report, such as error')
+      .addOption(new DryRunOption())
       .addOption(reasonOption())
     return addConnectionOptions(command, 'namespace', 'environment').action(
       start(async (session, key: string | undefined, options: ChangeOptions) => {

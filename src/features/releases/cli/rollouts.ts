@@ -4,6 +4,7 @@ import { findRelease } from '../../../authoring/releases/plan.ts'
 import { releaseState } from '../../../authoring/releases/states.ts'
 import { clusterNow } from '../../../base/cluster-clock.ts'
 import { printable } from '../../../base/text/printable.ts'
+import { describeSearch } from '../../../cli/connection/describe-search.ts'
 import { environmentNames, warnOfUnknownEnvironment } from '../../../cli/connection/read-environments.ts'
 import { readAvailable } from '../../../cli/connection/read-optional.ts'
 import { readPages } from '../../../cli/connection/read-pages.ts'
@@ -47,7 +48,8 @@ export function addRolloutsCommand(program: Command, start: Start): void {
       const names = environment === undefined ? await environmentNames(session) : [environment]
       const found = (await Promise.all(names.map((name) => rolloutsIn(session, flags, name)))).flat()
       const listed = found.toSorted((a, b) => (b.stop?.at ?? '').localeCompare(a.stop?.at ?? ''))
-      await print({ rollouts: listed }, () => describeRollouts(listed, flags, session))
+      const searched = listed.length === 0 ? await describeSearch(session, { covers: 'namespace', environment }) : ''
+      await print({ rollouts: listed }, () => describeRollouts(listed, flags, session) + searched)
     }),
   )
 }
