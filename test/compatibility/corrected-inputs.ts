@@ -8,6 +8,11 @@ export interface CorrectedInput {
 }
 
 export const correctedInputs: readonly CorrectedInput[] = [
+  ...['flagd.json', 'goff.yaml'].map((file) => ({
+    input: file,
+    field: /flags\.0\.(rules|fallthrough)/,
+    reason: 'The final percentage became a rule for everyone, so later changes to the default rule had no effect.',
+  })),
   {
     input: 'stale --json',
     field: /(finished|flags)\.\d+\.removable was true/,

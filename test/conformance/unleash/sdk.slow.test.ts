@@ -56,12 +56,12 @@ test('the SDK receives changes by stream, and its reports count as use', async (
     .toBeGreaterThan(1)
 })
 
-test('a flag that the SDK does not support is omitted and named in a header and the log', async () => {
+test('a flag that the SDK does not support is approximated and named in a header and the log', async () => {
   const { send, log } = await createTestbed()
   await send('POST', '/flags', { key: 'shared', rolloutPercentage: 25 })
   await send('POST', '/flags', { key: 'plain', enabled: true })
   const response = await send('GET', '/api/client/features')
-  expect(response.json).toMatchObject({ version: 2, features: [{ name: 'plain' }] })
+  expect(response.json).toMatchObject({ version: 2, features: [{ name: 'plain' }, { name: 'shared', enabled: false }] })
   expect(response.headers['flags-warning']).toContain('shared')
   const flags = { shared: expect.stringContaining('Unleash needs "unleash"') }
   expect(log).toContainEqual(expect.objectContaining({ flags }))

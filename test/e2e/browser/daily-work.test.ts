@@ -280,10 +280,10 @@ test('the login explains that a key can only evaluate flags', async () => {
   }
 })
 
-test('the tab Code names the SDKs of other servers that do not receive a flag', async () => {
+test('the tab Code names the SDKs of other servers that cannot evaluate a flag', async () => {
   await mesh.call(0, 'POST', '/flags?namespace=sdks', { key: 'split', enabled: true, rolloutPercentage: 20 })
   const page = await mesh.open(0, '/ui/flags/split/use?namespace=sdks')
-  await page.getByRole('heading', { name: 'SDKs that do not receive this flag' }).waitFor()
+  await page.getByRole('heading', { name: 'SDKs that cannot evaluate this flag exactly' }).waitFor()
   await page.getByText('its percentages use the algorithm "flags", and flagd has only "flagd"').waitFor()
   // Another hash is possible, because the new flag has no percentages yet.
   await mesh.call(0, 'POST', '/flags?namespace=sdks', { key: 'shared', enabled: true })
