@@ -1,13 +1,22 @@
 import { countLost, hasSameBuckets } from '../authoring/edits/arrange-weights.ts'
 import { parseInstant } from '../evaluation/compile/time/instant.ts'
 import { lacksUserId } from '../evaluation/model/catch-all.ts'
-import type { Condition, FlagDefinition, Rollout, Rule, Serve, Targeting, Weight } from '../evaluation/model/model.ts'
+import type {
+  Condition,
+  FlagDefinition,
+  Overrides,
+  Rollout,
+  Rule,
+  Serve,
+  Targeting,
+  Weight,
+} from '../evaluation/model/model.ts'
 import { bucketsCount } from '../evaluation/model/names.ts'
 import { weightsOf } from '../evaluation/model/served.ts'
 import { sameJson } from '../evaluation/model/values/same-json.ts'
 import type { ExportSource } from './export-source.ts'
 import { allOf, always, anyOf, never } from './join-conditions.ts'
-import { overrideCases } from './override-cases.ts'
+import { overrideCases, overrideLevels } from './override-cases.ts'
 import { expandSegment, wholeSegment } from './whole-segment.ts'
 
 /** Returns why a format cannot express the flag with this targeting, or undefined if it can. */
@@ -62,7 +71,7 @@ class Approximation {
     const { prerequisites, overrides, rules = [], fallthrough = this.#off } = this.#flag
     if (prerequisites?.length && !this.#supports({ prerequisites })) return { fallthrough: this.#off }
     const keepsOverrides = !overrides || this.#supports({ overrides })
-    const cases = keepsOverrides ? rules : [...overrideCases(overrides, this.#off.variation), ...rules]
+    const cases = keepsOverrides ? rules : [...this.#convertOverrides(overrides), ...rules]
     const last = this.#narrowServe(fallthrough)
     let narrowed: readonly Rule[] = []
     for (const rule of cases.toReversed())
@@ -79,6 +88,16 @@ class Approximation {
       targeting = { ...targeting, rules: narrowed.slice(0, count), fallthrough: this.#off }
     }
     return targeting
+  }
+
+  /** If a list attribute names targets with different variations, its order decides, which rules cannot express. */
+  #convertOverrides(overrides: Overrides): readonly Rule[] {
+    const conflicts = overrideLevels(overrides).flatMap(({ attribute, valuesOf }) => {
+      const { [this.#off.variation]: _, ...served } = valuesOf
+      const tests = Object.values(served).map((values): Condition => ({ attribute, op: 'in', values }))
+      return tests.slice(1).map((test, i) => ({ if: allOf([test, anyOf(tests.slice(0, i + 1))]), serve: this.#off }))
+    })
+    return [...conflicts, ...overrideCases(overrides, this.#off.variation)]
   }
 
   /** `later` is what the remaining rules and the default rule serve. */
