@@ -135,7 +135,7 @@ export function createApiClient(access: Access): ApiClient {
     const { method, path, query = {}, body, contentType = 'application/json', ifMatch, lastEventId, onSent } = asked
     if (switchingWrites.test(`${method} ${path}`)) await readClock()
     const parameters = new URLSearchParams()
-    for (const [name, value] of Object.entries({ ...query, ...asked.optionalQuery }))
+    for (const [name, value] of [asked.optionalQuery ?? {}, query].flatMap(Object.entries))
       if (value !== undefined) parameters.set(name, value)
     const search = parameters.size > 0 ? `?${parameters}` : ''
     const request = (onProgress: () => void): RequestInit => ({
