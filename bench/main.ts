@@ -15,6 +15,7 @@ const programs = new Map([
   ['writes', 'bench/writes.ts'],
   ['write-queue', 'bench/write-queue.ts'],
   ['turns', 'bench/turns.ts'],
+  ['impact', 'bench/impact.ts'],
   ['start', 'bench/start.ts'],
   ['artifacts', 'bench/artifacts.ts'],
   ['small', 'bench/small.ts'],

@@ -4,6 +4,7 @@ import { clientCostsTable, clientTimesTable, inProcessTable } from './clients.ts
 import { degradedTable } from './degraded.ts'
 import { faultsTable } from './faults.ts'
 import { growthTables, sizingTable } from './growth.ts'
+import { impactTable } from './impact.ts'
 import { languagesTable } from './languages.ts'
 import { meshCostsTable, meshTimesTable } from './mesh.ts'
 import { operationsTable } from './operations.ts'
@@ -23,6 +24,7 @@ export const documents: readonly { readonly path: string; readonly name: string;
   { path: 'docs/reference/performance.md', name: 'in process', text: inProcessTable },
   { path: 'docs/reference/performance.md', name: 'mesh times', text: meshTimesTable },
   { path: 'docs/reference/performance.md', name: 'turns', text: turnsTable },
+  { path: 'docs/reference/performance.md', name: 'impact', text: impactTable },
   { path: 'docs/reference/performance.md', name: 'write rate', text: writeRateTable },
   { path: 'docs/reference/performance.md', name: 'import wait', text: importWaitTable },
   { path: 'docs/reference/performance.md', name: 'mesh costs', text: meshCostsTable },

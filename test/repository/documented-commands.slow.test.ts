@@ -28,6 +28,7 @@ const pages = [
   'docs/reference/environments.md',
   'docs/reference/evaluation.md',
   'docs/guides/command-line.md',
+  'docs/reference/impact.md',
   'docs/guides/agents.md',
   'docs/guides/experiments.md',
 ]

@@ -1,5 +1,5 @@
 name: Check flags
-description: Shows which flags the files would change. Fails if a file is invalid or a flag is stale.
+description: Shows who the files would affect, and which flags they would change. Fails if a file is invalid or a flag is stale.
 inputs:
   url:
     description: Address of a node, or of several, separated by commas
