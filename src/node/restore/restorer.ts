@@ -178,8 +178,13 @@ export class Restorer {
     }
   }
 
-  #describe({ backup: { cluster, createdWallMs } }: RestorePlan) {
-    return { cluster, createdAt: new Date(createdWallMs).toISOString(), flags: this.#deps.catalog.ruleset.size().flags }
+  #describe({ backup: { cluster, createdWallMs }, isClone }: RestorePlan) {
+    return {
+      cluster,
+      createdAt: new Date(createdWallMs).toISOString(),
+      flags: this.#deps.catalog.ruleset.size().flags,
+      ...(isClone && { clone: true }),
+    }
   }
 }
 

@@ -27,7 +27,7 @@ const layers: readonly (readonly string[])[] = [
  */
 const layersWithin: Readonly<Record<string, readonly string[]>> = {
   evaluation: ['model', 'compile', 'ruleset'],
-  authoring: ['edits', 'description', 'warnings'],
+  authoring: ['edits', 'description', 'impact', 'warnings'],
   'evaluation/compile': [
     'time',
     'explain',

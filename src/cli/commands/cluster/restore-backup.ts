@@ -42,7 +42,7 @@ export function addRestoreBackupCommand(program: Command, start: Start): void {
         () => `Restored the backup of ${origin} from ${createdAt}. Flags: ${flags}. Nodes: ${nodes}.\n`,
       )
       terminal.err('Later changes are lost, so repeat any switch-offs and key revocations made since then.\n')
-      if (!clone)
+      if (!(report.clone ?? clone))
         terminal.err(
           'Nodes of this cluster that are down now will merge with this data when they return. For a drill, use --clone.\n',
         )

@@ -10,7 +10,8 @@ import { rolloutIn, servedIn } from '../../../evaluation/model/served.ts'
 export function planLines(flag: FlagDefinition, environment: string, nowMs: number, time: TimeText) {
   const lines = describeStepsAndGuards(flag, environment, nowMs, time)
   const hasDates = rolloutIn(flag, environment)?.schedule?.some(({ at }) => Date.parse(at) > nowMs)
-  const text = 'steps follow their dates, even during an outage. To prevent that, wait for users (--min-users)'
+  const text =
+    'steps follow their dates, even during an outage. To prevent that, let each step wait for users (--min-users in the CLI)'
   return hasDates ? [...lines, { label: 'note', text }] : lines
 }
 
