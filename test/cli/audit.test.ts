@@ -117,7 +117,7 @@ test('audit, history and rollback show and undo a change', async () => {
   await as(adminKey, 'PATCH', '/flags/f', { description: 'two' })
   expect((await run('history', 'f')).out).toContain(first.version)
   const back = await run('rollback', 'f', first.version, '--reason', 'two was wrong')
-  expect(back).toMatchObject({ code: 0, err: '' })
+  expect(back).toMatchObject({ code: 0, err: 'Nobody is affected, now or later.\n' })
   expect((await as(adminKey, 'GET', '/flags/f')).json).toMatchObject({ description: 'one' })
   const audit = await run('audit', '--key', 'f', '--limit', '1')
   expect(audit.out).toContain('two was wrong')

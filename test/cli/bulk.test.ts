@@ -58,7 +58,9 @@ test('a new environment starts with all flags off or like another one, and setti
   })
   await run('off', 'a', '-e', 'qa')
   const plan = await run('environments', 'copy', 'qa', 'staging', '--dry-run')
-  expect(plan.out).toMatch(/^~ flag a\n {4}environments.staging.enabled: true -> false\n/)
+  expect(plan.out).toMatch(
+    /^a in staging\n {2}Everyone loses the feature.\n+~ flag a\n {4}environments.staging.enabled: true -> false\n/,
+  )
   expect(await enabledIn('staging')).toBe(true)
   expect((await run('environments', 'copy', 'qa', 'staging')).out).toBe(
     'Copied all flags from qa to staging.\nstaging: Off\n',
@@ -168,7 +170,10 @@ test('a variation that set renames is renamed in the flags that require it', asy
   await as(adminKey, 'POST', '/flags', { ...cart, fallthrough: { variation: 'new' } })
   await as(adminKey, 'POST', '/flags', { key: 'checkout', prerequisites: [{ flag: 'cart', variations: ['new'] }] })
   const renamed = await run('set', 'cart', 'variations.new=', 'variations.v2=2', 'fallthrough.variation=v2')
-  expect(renamed).toMatchObject({ code: 0, err: '' })
+  expect(renamed).toMatchObject({
+    code: 0,
+    err: expect.stringMatching(/^cart in default\n {2}Everyone gets v2 instead of new \(same value\)/),
+  })
   expect(renamed.out).toContain('Also renamed the variation in the conditions of checkout.')
   expect((await as(adminKey, 'GET', '/flags/checkout')).json).toMatchObject({
     prerequisites: [{ flag: 'cart', variations: ['v2'] }],

@@ -36,7 +36,8 @@ test('a command adds no line for descriptions, rules of a flag that is off, and 
     ['rollout', 'search', '20', '-e', 'production'],
     ['copy', 'search', '--to', 'qa'],
   ]
-  for (const command of commands) expect(await run(...command)).toMatchObject({ code: 0, err: '' })
+  for (const command of commands)
+    expect(await run(...command)).toMatchObject({ code: 0, err: expect.not.stringMatching(/applies to|warning/) })
 })
 
 test('a write reports the changed environments only on request', async () => {

@@ -108,7 +108,7 @@ test('import sends the document with its mode, format, namespace and key, and pr
     { method: 'GET', url: '/api/v1/whoami' },
     {
       method: 'POST',
-      url: '/api/v1/import?mode=replace&format=flagd&namespace=shop',
+      url: '/api/v1/import?impact=true&mode=replace&format=flagd&namespace=shop',
       apiKey: 'secret-key',
       body: document,
     },
@@ -269,5 +269,5 @@ test('a question that the user ends with Ctrl-D changes nothing, and is no succe
   const confirm = () => Promise.reject(ended)
   const code = await runCli(['delete', 'a'], { FLAGS_URL: node.url }, async () => undefined, { ...terminal, confirm })
   expect({ code, err: output.err }).toEqual({ code: 1, err: 'Nothing was changed.\n' })
-  expect(node.heard.filter(({ method }) => method !== 'GET')).toEqual([])
+  expect(node.heard.filter(({ method, url }) => method !== 'GET' && !url?.includes('dryRun=true'))).toEqual([])
 })

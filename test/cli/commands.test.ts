@@ -316,7 +316,7 @@ test('import reads the features of a running Unleash with a client token', async
   const { run, flag } = await createNodeToAsk()
   const unleash = await startFakeNode(200, { version: 2, features: [{ name: 'f', enabled: true, strategies: [] }] })
   const taken = await run('import', '--from', `${unleash.url}/api/`, '--token', '*:production.abc')
-  expect(taken).toMatchObject({ code: 0, err: '' })
+  expect(taken).toMatchObject({ code: 0, err: 'f in default\n  Everyone gains the feature.\n' })
   expect(unleash.heard).toMatchObject([{ url: '/api/v1/health/live' }, { url: '/api/client/features' }])
   expect(await flag('f')).toMatchObject({ enabled: true, fallthrough: { variation: 'on' } })
   const rejecting = await startFakeNode(401, {})
@@ -348,7 +348,7 @@ test('import reads all environments of a running Unleash with an admin token', a
       return [200, strategies.map(({ id }) => ({ id, sortOrder: -id }))]
     return url === '/api/admin/segments' ? [200, { segments: [{ id: 7, name: 's', constraints }] }] : [403, {}]
   })
-  const err = 'warning: the import lacks the disabled environments old\n'
+  const err = expect.stringMatching(/^warning: the import lacks the disabled environments old\nf in live/)
   expect(await run('import', '--from', unleash.url, '--token', '*:*.abc')).toMatchObject({ code: 0, err })
   expect(await flag('f')).toMatchObject({
     enabled: false,

@@ -73,6 +73,8 @@ test('a rule for the attribute user_id warns that targetingKey is the user', asy
   await run('create', 'f', '--on')
   const add = async (condition: string) =>
     (await run('rule', 'add', 'f', '--if', condition, '--serve', 'on', '--only')).err
+      .match(/^warning: .*\n/gm)
+      ?.join('') ?? ''
   expect(await add('user_id eq ann')).toBe('warning: user_id is an attribute. To match the user, use targetingKey\n')
   expect(await add('targetingKey eq ann')).toBe('')
 })
@@ -83,6 +85,8 @@ test('a rule for the attribute segment warns how to name a segment', async () =>
   await run('segment', 'beta', '--add', 'ann')
   const add = async (condition: string) =>
     (await run('rule', 'add', 'f', '--if', condition, '--serve', 'on', '--only')).err
+      .match(/^warning: .*\n/gm)
+      ?.join('') ?? ''
   expect(await add('segment = beta')).toBe(
     'warning: segment is an attribute here. For the users of a segment, use "segment beta"\n',
   )

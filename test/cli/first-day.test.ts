@@ -124,7 +124,7 @@ test('delete, stale and usage name the services that use a flag', async () => {
     code: 0,
     out: 'Deleted old-banner, unused.\n',
     err: expect.stringMatching(
-      /^warning: old-banner is in use: 2 evaluations in production in the last 24 hours, by orders-api\.[^\n]*\n(?!warning)/,
+      /^old-banner and unused in .*\n.*\nwarning: The flag old-banner is in use: 2 evaluations in production in the last 24 hours, by orders-api\.[^\n]*\n(?!warning)/,
     ),
   })
 })

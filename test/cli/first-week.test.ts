@@ -41,7 +41,7 @@ test('an unknown operator is explained', async () => {
   const add = async (condition: string) =>
     (await run('rule', 'add', 'f', '--if', condition, '--serve', 'on', '--only')).err
   expect(await add('plan is pro')).toMatch(/^"is" is not an operator\. Use eq\. All operators: .*startsWith/)
-  expect(await add('mail endswith a')).toBe('')
+  expect(await add('mail endswith a')).toBe('Nobody is affected, now or later: f is off in default.\n')
   expect(await add('mail endWith a')).toContain('Use endsWith.')
 })
 

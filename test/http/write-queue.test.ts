@@ -63,10 +63,10 @@ test('repeated switch-offs restart a write only once', async () => {
   expect(catalog.flags.get('default', 'pay')).toMatchObject({ enabled: false, owner: 'billing' })
 })
 
-test('a preview cannot store anything', async () => {
+test('a preview cannot store anything, even if the code that it runs takes it for a real write', async () => {
   const { catalog } = await createTestbed()
   const created = catalog.write({ ...change, kind: 'preview' }, (options) =>
-    catalog.flags.create('default', { key: 'a' }, options),
+    catalog.flags.create('default', { key: 'a' }, { ...options, kind: 'change' }),
   )
   await expect(created).rejects.toThrow('tried to store')
 })

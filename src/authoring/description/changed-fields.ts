@@ -1,17 +1,13 @@
 import { isObject } from '../../base/is-object.ts'
 import { sameJson } from '../../evaluation/model/values/same-json.ts'
+import type { Changed } from '../edits/parts.ts'
 import { valueText } from './value-text.ts'
 
-export interface ChangedField {
-  /** Such as `.retry.delays[2]`, or '' for the whole value. */
-  readonly path: string
-  /** Undefined if the field is missing. */
-  readonly before: unknown
-  readonly after: unknown
-}
-
-/** Returns every field in which two JSON values differ. A list that changes its length counts as one field. */
-export function listChangedFields(before: unknown, after: unknown, path = ''): readonly ChangedField[] {
+/**
+ * Returns every field in which two JSON values differ, with a path such as `.retry.delays[2]`, or '' for the whole
+ * value. A list that changes its length counts as one field.
+ */
+export function listChangedFields(before: unknown, after: unknown, path = ''): readonly Changed[] {
   if (isObject(before) && isObject(after)) {
     const [left, right] = [new Map(Object.entries(before)), new Map(Object.entries(after))]
     return [...new Set([...left.keys(), ...right.keys()])].flatMap((name) =>

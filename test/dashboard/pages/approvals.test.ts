@@ -109,7 +109,9 @@ test('a proposal to delete a flag shows how many evaluations that affects', asyn
   for (let i = 0; i < 3; i++) await node.as(adminKey, 'GET', '/flags/checkout/evaluate?environment=production')
   const { json } = await node.as(node.session('ada'), 'DELETE', '/flags/checkout?propose=true&reason=old')
   const page = await openPage(node, `/ui/proposals/${(json as { id: string }).id}`, node.session('bob'))
-  await page.text(/checkout deleted\s?3 evaluations in the last 24 hours\. production/)
+  await page.text(
+    /Who is affected.*the application's default.*is in use: 3 evaluations in production.*checkout deleted/,
+  )
 })
 
 test('a late approval of a schedule says that it takes effect immediately', async () => {

@@ -76,22 +76,6 @@ test('the error of shared data stays if the next request gets no response', asyn
   expect(alerts()).toContain(`Cannot load the flags. ${cause}`)
 })
 
-test('the reviewer of a deletion sees that the evaluations have not arrived yet', async () => {
-  const node = await createNode()
-  await node.as(adminKey, 'PUT', '/protections/default', { approvals: 1 })
-  const { json } = await node.as(node.session('ada'), 'DELETE', '/flags/checkout?propose=true&reason=sale')
-  const page = await openPage(node, `/ui/proposals/${(json as { id: string }).id}`, node.session('bob'))
-  const send = fetch
-  const { promise: released, resolve: release } = Promise.withResolvers<void>()
-  vi.stubGlobal('fetch', async (path: string, init: RequestInit) => {
-    if (path.includes('/usage?')) await released
-    return send(path, init)
-  })
-  await page.text('Counting evaluations…')
-  release()
-  await page.text('1 evaluation in the last 24 hours.')
-})
-
 test('the dialog to delete a flag says that the counts are incomplete', async () => {
   const page = await openPage(await createNode(), '/ui/flags/checkout', adminKey)
   const send = fetch
@@ -107,18 +91,6 @@ test('the dialog to delete a flag does not present it as unused if its evaluatio
   reject(/^[^?]*\/usage\?.*hours=24/)
   await page.click('Delete')
   await expect.poll(() => document.querySelector('dialog')?.textContent).toContain(`the evaluations. ${cause}`)
-})
-
-test.each([
-  ['DELETE', undefined],
-  ['PATCH', { fallthrough: { rollout: null, variation: 'on' } }],
-] as const)('the reviewer of a proposed %s learns that the evaluations are missing', async (method, body) => {
-  const node = await createNode()
-  await node.as(adminKey, 'PUT', '/protections/default', { approvals: 1 })
-  const { json } = await node.as(node.session('ada'), method, '/flags/checkout?propose=true&reason=sale', body)
-  await openPage(node, `/ui/proposals/${(json as { id: string }).id}`, node.session('bob'))
-  reject(/\/usage\?/)
-  await expectAlert('Cannot load the evaluations.')
 })
 
 test('an applied proposal does not look empty if its changes are missing', async () => {

@@ -89,6 +89,8 @@ test('a confirmed change is exactly what the user saw, and the history names the
   expect(agent.questions).toEqual([
     [
       'Change new-checkout in all environments without own settings?',
+      'new-checkout in default',
+      '  Everyone loses the feature.',
       '{"enabled":false}',
       'Reason: errors\\nrise, by test-agent',
       'Affected: clients evaluated the flag 0 times in the last 7 days.',
@@ -102,17 +104,17 @@ test('a confirmed change is exactly what the user saw, and the history names the
 test('a question names the environments that inherit the change, such as production', async () => {
   const bed = await createBed()
   const agent = await connect(bed, adminKey, { answer: () => ({ action: 'decline' }) })
-  const environments = { production: { fallthrough: { variation: 'off' } }, qa: { enabled: false } }
+  const environments = { production: { fallthrough: { variation: 'on' } }, qa: { enabled: false } }
   await bed.as(adminKey, 'POST', '/flags', { key: 'menu', environments })
   await agent.use('change_flag', { ...flag, key: 'menu', patch: { enabled: true }, reason })
   await agent.use('start_rollout', { key: 'menu', percentage: 10, reason })
   await agent.use('change_flag', { key: 'menu', patch: { rolloutPercentage: 10 }, environment: 'qa', reason })
   await agent.use('change_flag', { key: 'menu', patch: { description: 'x' }, reason })
-  expect(agent.questions.map((text) => /^Also changes .*$/m.exec(text)?.[0])).toEqual([
-    'Also changes production, staging.',
-    'Also changes production, qa, staging.',
-    undefined,
-    undefined,
+  expect(agent.questions.map((text) => text.match(/^(menu in|Nobody is).*$/gm))).toEqual([
+    ['menu in production, staging and default'],
+    ['menu in production', 'menu in staging and default'],
+    ['Nobody is affected, now or later: menu is off in qa.'],
+    ['Nobody is affected, now or later.'],
   ])
 })
 
@@ -283,6 +285,7 @@ test('a change that other people must approve becomes a proposal', async () => {
       proposal: expect.any(String),
       url: expect.stringContaining(`/ui/proposals/${json.proposal}`),
       approvalsNeeded: 2,
+      impact: ['new-checkout in production', '  Everyone gains the feature.'],
     },
   ])
   const { json: held } = await bed.as(adminKey, 'GET', '/flags/new-checkout')

@@ -337,7 +337,10 @@ test.each(['target pay ada', 'rule add pay --if {"attribute":"targetingKey","op"
     expect((await run(`${command.replace('pay', 'other')} --serve on -e production`)).err).toContain(
       'makes no difference',
     )
-    expect(await run(`${command} --serve on --only -e production`)).toMatchObject({ code: 0, err: '' })
+    expect(await run(`${command} --serve on --only -e production`)).toMatchObject({
+      code: 0,
+      err: 'Nobody is affected, now or later: pay is off in production.\n',
+    })
     await run('on pay -e production')
     expect(await after(1)).toMatch(/^On: 1 \w+, otherwise off$/)
     await run(release)

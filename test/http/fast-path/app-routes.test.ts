@@ -98,7 +98,8 @@ async function compare(short: Testbed, long: Testbed, keys: readonly Key[], isOp
     // Fastify answers known keys on an open node.
     else expect(isOpen || (init.method !== 'GET' && isDoubtful(url))).toBe(true)
   })
-  await fc.assert(property, { numRuns: inputCount(400) })
+  // Fewer inputs would not reach every route.
+  await fc.assert(property, { numRuns: Math.max(400, inputCount(400)) })
   return answered
 }
 

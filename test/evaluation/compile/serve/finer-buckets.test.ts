@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { parseFlag } from '../../../../src/evaluation/compile/check/parse.ts'
-import type { FlagDefinition, Rollout, Rule } from '../../../../src/evaluation/model/model.ts'
+import type { FlagDefinition, Rollout } from '../../../../src/evaluation/model/model.ts'
 import { vendorToDocument } from '../../../support/vendor-to-document.ts'
 import { rulesetOf } from '../../testbed.ts'
 
@@ -14,15 +14,14 @@ const variants = { on: true, off: false }
 const flags = { f: { state: 'ENABLED', variants, defaultVariant: 'off', targeting } }
 const [sent] = vendorToDocument('flagd', { flags }, 'default').document.flags
 const imported = parseFlag('default', sent)
-const [rule] = imported.rules as readonly [Rule]
-const { rollout: thirds } = rule.serve as { readonly rollout: Rollout }
+const { rollout: thirds } = imported.fallthrough as { readonly rollout: Rollout }
 
 function withWeight(weight: number): object {
   const weights = [
     { variation: 'on', weight },
     { variation: 'off', weight: 10_000 - weight },
   ]
-  return { ...imported, rules: [{ ...rule, serve: { rollout: { ...thirds, weights } } }] }
+  return { ...imported, fallthrough: { rollout: { ...thirds, weights } } }
 }
 
 /** Returns the users with the variation `on`. */
@@ -45,9 +44,9 @@ test('an edited rollout of flagd has the selected percentage, and a larger one k
 
 test('other edits keep the parts of a rollout', () => {
   const coarse = parseFlag('default', withWeight(5_000))
-  const rolloutOf = ({ rules = [] }: FlagDefinition) => rules[0]?.serve
+  const rolloutOf = ({ fallthrough }: FlagDefinition) => fallthrough
   for (const held of [imported, coarse])
     expect(rolloutOf(parseFlag('default', { ...held, description: 'New' }, held))).toEqual(rolloutOf(held))
-  const environments = { qa: { rules: imported.rules } }
+  const environments = { qa: { fallthrough: imported.fallthrough } }
   expect(parseFlag('default', { ...coarse, environments }, coarse).environments).toEqual(environments)
 })
