@@ -34,12 +34,25 @@ test('one click proposes a change of a protected environment, and the flag shows
   const node = await createNode()
   const page = await openPage(node, '/ui/flags/checkout?env=production', node.session('ada'))
   await page.enter('exactly', '75')
+  await page.text('25% of users gain the feature (making it 75% on).')
   await page.enter('Reason', 'sale')
   await page.click('Propose change')
   await page.text('Change proposed')
   await page.text(/Proposed by ada: Everyone: 50% on and 50% off → 75% on and 25% off .*waiting for 1 approval/)
   expect(page.buttons()).not.toContain('Discard')
   expect((await node.as(adminKey, 'GET', '/proposals')).json).toMatchObject({ proposals: [{ reason: 'sale' }] })
+})
+
+test('a proposal starts with who it affects, and names only the JSON field that changes', async () => {
+  const node = await createNode()
+  const variations = { small: { limit: 10, color: 'teal' } }
+  const flag = { key: 'plan', type: 'json', variations, offVariation: 'small', fallthrough: { variation: 'small' } }
+  await node.as(adminKey, 'POST', '/flags?emergency=true&reason=setup', flag)
+  const patch = { variations: { small: { limit: 20, color: 'teal' } } }
+  const { json } = await node.as(node.session('ada'), 'PATCH', '/flags/plan?propose=true', patch)
+  const page = await openPage(node, `/ui/proposals/${(json as { id: string }).id}`, node.session('bob'))
+  await page.text(/plan in production.*Everyone gets a new value for small \(limit: 10 → 20\).*Changed settings/)
+  expect(document.body.textContent).not.toContain('teal')
 })
 
 test('a proposal appears although the request for it has failed', async () => {

@@ -1,4 +1,5 @@
 import { expect, test, vi } from 'vitest'
+import { parseFlag } from '../../../src/evaluation/compile/check/parse.ts'
 import { writeAs } from '../../support/write-as.ts'
 import { approvalsOf } from '../approvals/approvals-of.ts'
 import { webhooksOf } from './memory-webhooks.ts'
@@ -68,3 +69,21 @@ test('a webhook receives a message when a proposal expires, also if another chan
     data: { key: id, change: 'expired', reason: expect.stringContaining('anonymous proposed it: for the sale') },
   })
 })
+
+test.each(['event', 'slack', 'teams'] as const)(
+  'the %s message about a new proposal says who it affects',
+  async (format) => {
+    const { received, url } = await receive(() => [200])
+    const { catalog, replica, nodes } = connectWebhooks(1)
+    await webhooksOf(catalog).create({ url, format, events: ['proposal.changed'] }, writeAs(actor))
+    const after = parseFlag('default', { key: 'sale', rolloutPercentage: 25 })
+    const change = { kind: 'flag', namespace: 'default', key: 'sale', before: null, after } as const
+    await approvalsOf(catalog).proposals.propose([change], writeAs(actor))
+    nodes[0]!.onEvent({ type: 'changed', keys: Array.from(replica.records(), ({ key }) => key), local: true })
+    const readMessage = () => {
+      vi.advanceTimersByTime(1_000)
+      return received[0]?.body ?? ''
+    }
+    await expect.poll(readMessage, { interval: 5 }).toMatch(/sale in default.*25% of users gain the feature/)
+  },
+)

@@ -40,7 +40,10 @@ export function connectWebhooks(count: number) {
       hooks: webhooksOf(catalog),
       counting,
       counters,
-      sources: { expiredProposals: approvalsOf(catalog).proposals.expired },
+      sources: {
+        expiredProposals: approvalsOf(catalog).proposals.expired,
+        proposedChanges: approvalsOf(catalog).proposals.pendingChanges,
+      },
       nodeId: `000000000000000${index}`,
       rank: () => index,
       allowPrivate: true,
