@@ -7,6 +7,7 @@ import { flagsTexts } from './texts/flags.ts'
 import { frameTexts } from './texts/frame.ts'
 import { meshTexts } from './texts/mesh.ts'
 import { rulesTexts } from './texts/rules.ts'
+import { scheduleTexts } from './texts/schedule.ts'
 import { userTexts } from './texts/user.ts'
 
 /** Texts of the page, for translation. Add a text to the file of its area. Texts with variables are functions. */
@@ -20,5 +21,6 @@ export const texts = {
   ...frameTexts,
   ...meshTexts,
   ...rulesTexts,
+  ...scheduleTexts,
   ...userTexts,
 } as const

@@ -26,16 +26,21 @@ export function describeAudience(flag: Flag, environment: string, atMs: number):
   return audienceOf(flag, environment, atMs).text
 }
 
+/** Returns the time of the next scheduled step that changes the summary. */
+export function findNextChangeMs(flag: Flag, environment: string, nowMs: number): number | undefined {
+  return stepsMs(flag, environment).find(
+    (stepMs) =>
+      stepMs > nowMs && describeSettings(flag, environment, stepMs) !== describeSettings(flag, environment, nowMs),
+  )
+}
+
 /** Describes the next step, such as `50% from Mon 09:00`. Returns undefined if none changes the summary. */
 export function describeNextStep(flag: Flag, environment: string, nowMs: number, time: TimeText): string | undefined {
   const rollout = rolloutIn(flag, environment)
   const [next] = pendingSteps(rollout, nowMs)
   if (next && rollout?.waitingSteps && servedIn(flag, environment, nowMs).enabled)
     return `${describeShares(flag, next.weights)} ${waitText(rollout.waitingSteps)}`
-  const current = describeSettings(flag, environment, nowMs)
-  const atMs = stepsMs(flag, environment).find(
-    (stepMs) => stepMs > nowMs && describeSettings(flag, environment, stepMs) !== current,
-  )
+  const atMs = findNextChangeMs(flag, environment, nowMs)
   if (atMs === undefined) return undefined
   const was = servedIn(flag, environment, nowMs)
   const is = servedIn(flag, environment, atMs)
@@ -103,7 +108,7 @@ function shareOfOn({ variations }: Pick<Flag, 'variations'>, weights: readonly W
 }
 
 /** Adds a short value to the name of its variation. */
-function variationText({ variations }: Pick<Flag, 'variations'>, name: string): string {
+export function variationText({ variations }: Pick<Flag, 'variations'>, name: string): string {
   const value = variations[name]
   const text = typeof value === 'object' || value === undefined ? '' : String(value)
   return text === '' || text === name || text.length > valueCharactersMax ? name : `${name} (${text})`

@@ -1,7 +1,9 @@
-import { describeNextStep, describeSettings } from '../../authoring/description/settings-text.ts'
+import { describeNextStep, describeSettings, variationText } from '../../authoring/description/settings-text.ts'
 import { uncapitalized } from '../../authoring/description/words.ts'
+import { settingsIn } from '../../evaluation/model/effective-settings.ts'
 import type { FlagDefinition } from '../../evaluation/model/model.ts'
-import { weekdayTime } from '../components/format.ts'
+import { servedIn } from '../../evaluation/model/served.ts'
+import { exactTime } from '../components/format.ts'
 import { texts } from '../texts.ts'
 
 /** Describes what users get at a time, within a sentence: `production is on for 75%`. */
@@ -11,6 +13,14 @@ export function servedWords(flag: FlagDefinition, environment: string, atMs: num
 
 /** Describes what users get, and the next step: `On for 40% (60% from Thu 09:00 CET)`. */
 export function stateWords(flag: FlagDefinition, environment: string, nowMs: number): string {
-  const next = describeNextStep(flag, environment, nowMs, weekdayTime)
-  return `${describeSettings(flag, environment, nowMs)}${next ? ` (${next})` : ''}`
+  const next = describeNextStep(flag, environment, nowMs, exactTime)
+  const off = servedIn(flag, environment, nowMs).enabled ? undefined : describeOffValue(flag, environment)
+  return `${off ?? describeSettings(flag, environment, nowMs)}${next ? ` (${next})` : ''}`
+}
+
+/** Names what a flag serves while it is off: `Off, serving control`. Returns undefined if "off" says it all. */
+export function describeOffValue(flag: FlagDefinition, environment: string): string | undefined {
+  const { offVariation } = settingsIn(flag, environment).targeting
+  if (offVariation === undefined || flag.variations[offVariation] === false) return undefined
+  return texts.flags.offServing(variationText(flag, offVariation))
 }

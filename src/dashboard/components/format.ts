@@ -45,11 +45,6 @@ export function lasting(ms: number): string {
   return ms < 2 * hour ? `${Math.round(ms / minute)} min` : `${Math.round(ms / hour)} h`
 }
 
-/** Returns `14:02` for the last day, and `11 Dec` for earlier times. */
-export function dayOrTime(at: Date): string {
-  return now.value - at.getTime() < day ? clockTime(at) : dayOf(at)
-}
-
 /** Returns `11 Dec`, with the year if it is another one. */
 export function dayOf(at: Date): string {
   const year = at.getFullYear() === new Date(now.value).getFullYear() ? undefined : 'numeric'
@@ -61,12 +56,7 @@ export function clockTime(at: Date): string {
   return at.toLocaleTimeString('en-GB', clock)
 }
 
-/** Returns `Fri 18:00 CET` for the next 6 days, and `24 Dec 18:00 CET` for later times. */
-export function weekdayTime(at: string): string {
-  const time = new Date(at)
-  const isSoon = time.getTime() - now.value < 6 * day
-  return `${isSoon ? time.toLocaleDateString('en-GB', { weekday: 'short' }) : dayOf(time)} ${time.toLocaleTimeString('en-GB', zonedClock)}`
-}
+export const weekdayTime = (at: string) => exactTime(at)
 
 /** `1,204` */
 export function count(number: number): string {

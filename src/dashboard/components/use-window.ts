@@ -15,14 +15,14 @@ export function isNarrow(): boolean {
 /** Additional rows above and below the visible ones, for smooth scrolling. */
 const spare = 12
 /** Height of a row in pixels until the styles are loaded. */
-const usualRowPx = 36
+const usualRowPx = 52
 
 export interface Window {
   /** Set it on the element that contains the rows. */
   readonly ref: { current: HTMLElement | null }
   readonly from: number
   readonly to: number
-  /** Height of a row in pixels. Equals `--row` in `tokens.css`. */
+  /** Height of a row in pixels. Equals `--row` in `table.css`. */
   readonly rowPx: number
 }
 

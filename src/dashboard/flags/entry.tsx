@@ -6,21 +6,23 @@ import {
   proposedKeys,
   scheduledSentences,
 } from '../../authoring/description/entry-text.ts'
+import { reachesEnvironment } from '../../authoring/description/reaches-environment.ts'
 import { isolated } from '../../authoring/description/words.ts'
 import { undoWithoutApprovalMs } from '../../base/limits.ts'
+import { isProduction } from '../../base/production.ts'
 import { loggedStopTexts } from '../../evaluation/model/stop.ts'
 import type { AuditEntry, Flag } from '../api/types.ts'
 import { type Difference, differences } from '../changes/lines.ts'
 import { remedyOf } from '../changes/undo-request.ts'
 import { Button } from '../components/button.tsx'
-import { dayOrTime, exactTime, now } from '../components/format.ts'
+import { exactTime, now } from '../components/format.ts'
 import { KeyLink } from '../components/item-table.tsx'
 import { EnvironmentBadge } from '../components/reason-dialog.tsx'
 import { Ago } from '../components/time.tsx'
-import { flagPath, proposalPath } from '../screens/paths.ts'
+import { flagPath, proposalPath, segmentPath } from '../screens/paths.ts'
 import { needsApproval } from '../state/approvals.ts'
 import { members } from '../state/mesh.ts'
-import { may, namespace, self } from '../state/scope.ts'
+import { environment, environments, may, namespace, self } from '../state/scope.ts'
 import { redo, undo } from '../state/undo.ts'
 import { texts } from '../texts.ts'
 import { DifferenceList } from './difference-list.tsx'
@@ -39,7 +41,11 @@ interface EntryProps {
 
 /** Shows a change with its author, reason and time, and a button to undo it. */
 export function Entry({ entry, showsKey, hasDetails, children }: EntryProps) {
-  const changed = differences(entry.before, entry.after, entry.at)
+  const all = differences(entry.before, entry.after, entry.at)
+  const reached = listReached(entry, all)
+  const linked = reached.find(isProduction) ?? reached.find((name) => name === environment.value) ?? reached[0]
+  // If a write changed several environments, its summary describes the one that the link opens.
+  const changed = all.toSorted((a, b) => Number(b.environment === linked) - Number(a.environment === linked))
   const [first, ...more] = changed.length > 0 ? withReleaseJoined(changed) : scheduledSentences(entry)
   const remedy = remedyOf(entry)
   const isUpdate = entry.before !== null && entry.after !== null
@@ -51,10 +57,10 @@ export function Entry({ entry, showsKey, hasDetails, children }: EntryProps) {
       <Moment at={entry.at} />
       <div class="about">
         <p class="what">
-          {showsKey && !sentence && <Subject entry={entry} />}{' '}
+          {showsKey && !sentence && <Subject entry={entry} linked={isUpdate ? linked : environment.value} />}{' '}
           {sentence ?? change ?? (entry.explains ? t.reasonAdded : changeVerb(entry))}
           {isUpdate && more.length > 0 && <span class="quiet"> {t.more(more.length)}</span>}{' '}
-          {isUpdate && first?.environment && <EnvironmentBadge name={first.environment} />}
+          {isUpdate && <Reached names={reached} />}
           {stops.map((text) => (
             <>
               {' '}
@@ -81,6 +87,29 @@ export function Entry({ entry, showsKey, hasDetails, children }: EntryProps) {
   )
 }
 
+/** Returns the environments that a change to a flag or segment has reached, including those that inherit it. */
+function listReached(entry: AuditEntry, changed: readonly Difference[]): readonly string[] {
+  if (entry.kind !== 'flag' && entry.kind !== 'segment') return []
+  const named = changed.flatMap((difference) => difference.environment ?? [])
+  return [...new Set([...named, ...environments.value.filter((name) => reachesEnvironment(entry, name))])]
+}
+
+const badgesMax = 3
+
+function Reached({ names }: { readonly names: readonly string[] }) {
+  const sorted = names.toSorted((a, b) => Number(isProduction(b)) - Number(isProduction(a)))
+  return (
+    <>
+      {sorted.slice(0, badgesMax).map((name) => (
+        <>
+          <EnvironmentBadge name={name} />{' '}
+        </>
+      ))}
+      {names.length > badgesMax && <span class="badge">+{names.length - badgesMax}</span>}
+    </>
+  )
+}
+
 /** Joins a switch and the percentages of the same environment, because a release or its stop changes both. */
 function withReleaseJoined(changed: readonly Difference[]): readonly Difference[] {
   const [first, second, ...others] = changed
@@ -102,18 +131,14 @@ function grantText({ before, after }: AuditEntry): string {
 }
 
 export function Moment({ at }: { readonly at: string }) {
-  return (
-    <time dateTime={at} title={exactTime(at)}>
-      {dayOrTime(new Date(at))}
-    </time>
-  )
+  return <time dateTime={at}>{exactTime(at)}</time>
 }
 
-/** Shows the author, node, reason and age of a change. */
+/** Shows the author, reason and age of a change. The node only matters in a conflict. */
 export function Who({ entry: { actor, node, reason, at, conflict, approval } }: { readonly entry: AuditEntry }) {
   const said = [
     isolated(actor.name),
-    t.at(nodeName(node)),
+    conflict && t.at(nodeName(node)),
     approval && approvalText(approval),
     reason && `“${isolated(reason)}”`,
   ]
@@ -135,12 +160,17 @@ function approvalText(approval: NonNullable<AuditEntry['approval']>): string {
   return approvedBy(approval.by.map(({ name, comment }) => isolated(name) + (comment ? ` “${isolated(comment)}”` : '')))
 }
 
-function Subject({ entry }: { readonly entry: AuditEntry }) {
+function Subject({ entry, linked }: { readonly entry: AuditEntry; readonly linked: string | undefined }) {
   const { kind, key, before, after } = entry
-  if (kind === 'flag' && entry.namespace && entry.namespace !== namespace.value)
-    return <ScopedLink namespace={entry.namespace} name={key} path={flagPath(key)} />
-  if (kind === 'flag') return <KeyLink name={key} to={flagPath(key)} />
-  const about = kind === 'segment' ? undefined : (after ?? before)
+  const link = { namespace: entry.namespace || namespace.value, environment: linked, name: key, isBrief: true }
+  if (kind === 'flag') return <ScopedLink {...link} path={flagPath(key)} />
+  if (kind === 'segment')
+    return (
+      <>
+        {t.kinds[kind]} <ScopedLink {...link} path={segmentPath(key)} />
+      </>
+    )
+  const about = after ?? before
   if (kind === 'proposal')
     return (
       <>

@@ -4,14 +4,14 @@ import { describeImpact } from '../../authoring/impact/describe-impact.ts'
 import type { Impact } from '../../authoring/impact/impact.ts'
 import type { Warning } from '../../authoring/warnings/warning.ts'
 import { ask, type Options } from '../api/client.ts'
-import { weekdayTime } from '../components/format.ts'
+import { exactTime } from '../components/format.ts'
 import { namespace } from '../state/scope.ts'
 import { findPatchEnvironment } from '../state/writes.ts'
 import { texts } from '../texts.ts'
 
 /** Says who gains and who loses. */
 export function ImpactList({ impact }: { readonly impact: Impact }) {
-  const { sections, summary } = useMemo(() => describeImpact(impact, weekdayTime), [impact])
+  const { sections, summary } = useMemo(() => describeImpact(impact, exactTime), [impact])
   return (
     <div class="impact">
       {sections.map(({ title, lines }) => (

@@ -7,17 +7,20 @@ interface ScopedLinkProps {
   readonly environment?: string | undefined
   readonly name: string
   readonly path: string
+  /** True to leave out the namespace if it is the selected one. */
+  readonly isBrief?: boolean
 }
 
-/** Links to a screen of any namespace, and selects that namespace. */
-export function ScopedLink({ namespace, environment, name, path }: ScopedLinkProps) {
+/** Links to a screen of any namespace and environment, and selects both. */
+export function ScopedLink({ namespace, environment, name, path, isBrief }: ScopedLinkProps) {
   function select(): void {
     if (environment !== undefined) chooseEnvironment(environment)
     if (namespace !== selected.peek()) void chooseNamespace(namespace)
   }
   return (
     <a class="link key" href={withScope(path, namespace, environment)} onClick={select}>
-      {namespace}/<bdi>{name}</bdi>
+      {!(isBrief && namespace === selected.value) && `${namespace}/`}
+      <bdi>{name}</bdi>
     </a>
   )
 }

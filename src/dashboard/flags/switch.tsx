@@ -9,7 +9,7 @@ import { ReasonDialog } from '../components/reason-dialog.tsx'
 import { protections } from '../state/approvals.ts'
 import { draftIn } from '../state/drafts.ts'
 import { environmentsSwitched, flip, flipping } from '../state/flip.ts'
-import { declared, isProduction, may } from '../state/scope.ts'
+import { declared, environments, isProduction, may } from '../state/scope.ts'
 import { texts } from '../texts.ts'
 import { PatchPreview } from './impact.tsx'
 import { TurnOnDialog } from './turn-on-dialog.tsx'
@@ -65,9 +65,16 @@ export function Switch({ flag, environment, enabled, isLarge, onToggle }: Switch
   )
 }
 
-/** Turns a flag off after a confirmation. Shown while it is on. */
-export function KillSwitch({ flag, environment }: Switching) {
-  if (!may('write', environment) || !servedIn(flag, environment, now.value).enabled) return null
+/** Returns where the user can turn the flag off: the selected environment first, and then production. */
+function listKillable({ flag, environment }: Switching): readonly string[] {
+  const names = new Set([environment, ...environments.value.filter(isProduction)])
+  return [...names].filter((name) => may('write', name) && servedIn(flag, name, now.value).enabled)
+}
+
+/** Turns a flag off after a confirmation. Shown while it is on in the selected environment or in production. */
+export function KillSwitch({ flag, environment: selected }: Switching) {
+  const [environment] = listKillable({ flag, environment: selected })
+  if (environment === undefined) return null
   return (
     <Button
       look="danger"
@@ -75,7 +82,7 @@ export function KillSwitch({ flag, environment }: Switching) {
         switchingOff.value = { flag, environment }
       }}
     >
-      {texts.flag.killSwitch} <kbd>Shift K</kbd>
+      {texts.switchOff.killSwitch(environment)} <kbd>Shift K</kbd>
     </Button>
   )
 }
@@ -84,24 +91,41 @@ export function KillSwitch({ flag, environment }: Switching) {
 export function SwitchOffDialog() {
   if (switchingOn.value) return <TurnOnDialog {...switchingOn.value} onClose={() => (switchingOn.value = undefined)} />
   if (!switchingOff.value) return null
-  const { flag, environment } = switchingOff.value
+  const { flag } = switchingOff.value
+  const [environment = switchingOff.value.environment, ...others] = listKillable(switchingOff.value)
+  const switched = environmentsSwitched(flag, environment, false)
   const close = () => {
     switchingOff.value = undefined
   }
   const effect =
     environment === 'default' && declared.value.length > 0
       ? texts.switchOff.onlyDefault(declared.value)
-      : texts.switchOff.text(settingsIn(flag, environment).targeting.offVariation)
+      : texts.switchOff.text(environment, settingsIn(flag, environment).targeting.offVariation)
   return (
     <ReasonDialog
-      heading={texts.switchOff.heading(flag.key)}
+      heading={texts.switchOff.heading(flag.key, environment)}
       environment={environment}
       text={`${effect} ${texts.switchOff.holds}`}
-      action={texts.switchOff.go}
+      action={texts.switchOff.go(environment)}
       isGrave
       onClose={close}
       onGo={(reason) => flip(flag, environment, false, { reason, hold: true })}
     >
+      {others
+        .filter((name) => !switched.includes(name))
+        .map((name) => (
+          <p class="note offer">
+            {texts.switchOff.staysOn(name)}
+            <Button
+              onClick={({ currentTarget }) => {
+                currentTarget.form?.querySelector('input')?.focus()
+                switchingOff.value = { flag, environment: name }
+              }}
+            >
+              {texts.switchOff.instead(name)}
+            </Button>
+          </p>
+        ))}
       <PatchPreview patches={{ [flag.key]: { enabled: false } }} query={{ environment, hold: 'true' }} isBrief />
     </ReasonDialog>
   )

@@ -1,12 +1,16 @@
+import { signal } from '@preact/signals'
+import { useEffect } from 'preact/hooks'
 import { useLocation } from 'preact-iso/router'
+import { get } from '../api/client.ts'
+import type { Audit } from '../api/types.ts'
 import { Dialog } from '../components/dialog.tsx'
+import { now } from '../components/format.ts'
 import { Icon } from '../components/icon.tsx'
 import type { FeatureScreen } from '../page-feature.ts'
 import { paths } from '../screens/paths.ts'
 import { isLoaded } from '../state/flags.ts'
+import { agreeing, mesh } from '../state/mesh.ts'
 import { flags, may } from '../state/scope.ts'
-import { arrivalText } from '../state/travel.ts'
-import { lastWrite } from '../state/writes.ts'
 import { texts } from '../texts.ts'
 import { AccountDetails, isMenuOpen, ThemeButton } from './header.tsx'
 import { features } from './lazy-screen.tsx'
@@ -14,9 +18,11 @@ import { features } from './lazy-screen.tsx'
 type Group = keyof typeof texts.groups
 
 /** The entry of a screen of the core. */
-interface Place extends Pick<FeatureScreen, 'icon' | 'role' | 'needsFlags'> {
+interface Place extends Pick<FeatureScreen, 'icon' | 'role' | 'needsFlags' | 'isShown'> {
   readonly name: keyof typeof paths
 }
+
+const hasConflicts = signal(false)
 
 const groups: Readonly<Record<Group, readonly Place[]>> = {
   release: [
@@ -32,16 +38,30 @@ const groups: Readonly<Record<Group, readonly Place[]>> = {
   administration: [
     { name: 'keys', icon: 'key', role: 'admin' },
     { name: 'import', icon: 'import', role: 'write' },
-    { name: 'audit', icon: 'audit' },
-    { name: 'mesh', icon: 'mesh' },
-    { name: 'conflicts', icon: 'conflicts', needsFlags: true },
+    { name: 'mesh', icon: 'mesh', role: 'admin' },
+    { name: 'conflicts', icon: 'conflicts', isShown: () => hasConflicts.value },
   ],
 }
 
 /** The screens in the bar of a narrow window. The dialog behind its last button has all of them. */
 const alwaysShown: ReadonlySet<string> = new Set(['flags', 'rollouts', 'now'])
 
+/** Conflicts come to light when nodes get back in sync, so it looks then, and once a minute. */
+function useConflictCheck(): void {
+  const version = `${agreeing.value} ${Math.floor(now.value / 60_000)}`
+  const isCluster = (mesh.value?.members.length ?? 0) > 1
+  useEffect(() => {
+    if (!isCluster) return
+    get<Audit>('/audit', { conflict: 'true', limit: 200 }).then(
+      ({ entries }) => (hasConflicts.value = entries.length > 0),
+      // There may be some, and their page explains the error.
+      () => (hasConflicts.value = true),
+    )
+  }, [version, isCluster])
+}
+
 export function SideBar() {
+  useConflictCheck()
   const here = useHere()
   return (
     <nav class="side" aria-label={texts.title}>
@@ -56,11 +76,6 @@ export function SideBar() {
         <span class="lbl">{texts.header.more}</span>
         <Pending count={features.screens.reduce((sum, screen) => sum + (screen.pendingCount?.() ?? 0), 0)} />
       </button>
-      {lastWrite.value && (
-        <p class="foot">
-          {texts.mesh.lastWrite}: {arrivalText(lastWrite.value)}
-        </p>
-      )}
     </nav>
   )
 }
@@ -68,6 +83,7 @@ export function SideBar() {
 /** Returns the name of the current screen, or its path for a screen of a feature. */
 function useHere(): string {
   const { path } = useLocation()
+  if (path === paths.audit) return 'now'
   const places = [...Object.entries(paths), ...features.screens.map((screen) => [screen.path, screen.path] as const)]
   return places.find(([, start]) => path === start || path.startsWith(`${start}/`))?.[0] ?? 'flags'
 }
@@ -93,7 +109,7 @@ function Places({ here }: { readonly here: string }) {
     name === here || ((!role || may(role)) && !(needsFlags && isEmpty) && (isShown?.() ?? true))
   return (Object.keys(groups) as Group[]).map((group) => (
     <>
-      <p class="group">{texts.groups[group]}</p>
+      {entriesOf(group).some(isListed) && <p class="group">{texts.groups[group]}</p>}
       {entriesOf(group)
         .filter(isListed)
         .map(({ name, icon, path, label, pendingCount }) => (

@@ -59,15 +59,23 @@ export const environments = computed<readonly string[]>(() => {
   return (seen.length > 0 ? seen : (allowed ?? [])).toSorted((a, b) => rank(a) - rank(b) || a.localeCompare(b))
 })
 
-/** The selected environment. Each tab selects one at its start; after that, only the user changes it. */
+/** True on pages that answer questions about customers, until the user selects an environment or leaves the page. */
+export const prefersProduction = signal(false)
+
+/** The selected environment. Each tab selects one at its start, and changes by others never move it. */
 export const environment = computed(() => {
   const chosen = chosenEnvironment.value
+  const production = prefersProduction.value && !isProduction(chosen) && environments.value.find(isProduction)
+  if (production) return production
   return environments.value.includes(chosen) ? chosen : suggestEnvironment()
 })
 
 /** Returns the environment to show unless the user has chosen one. After `init`, that is never `default`. */
 function suggestEnvironment(last = ''): string {
   const known = environments.value
+  // Starting elsewhere only guards against accidental edits.
+  const production = self.value && !hasRoleHere('write') && known.find(isProduction)
+  if (production) return production
   const real = known.filter((name) => declared.value.includes(name) || (name === last && name !== 'default'))
   return declared.value.length > 0 && real.length > 0
     ? startEnvironment(real, last)
@@ -84,6 +92,7 @@ effect(() => {
 
 export function chooseEnvironment(name: string): void {
   chosenEnvironment.value = name
+  prefersProduction.value = false
   lastEnvironment.value = name
 }
 

@@ -36,7 +36,6 @@ function countSaved(travel: Travel): number {
 
 /** Describes how many nodes have saved the last write, and which nodes are down. */
 export function arrivalText(travel: Travel): string {
-  const times = Object.values(travel.tookMs)
   const saved = countSaved(travel)
   const isMissing = (member: Member) => standingOf(member) === 'dead' && timeOf(travel, member) === undefined
   const down = members.value.filter(isMissing).map(({ name }) => name)
@@ -45,5 +44,5 @@ export function arrivalText(travel: Travel): string {
     return `${texts.arrived.some(saved, of)}. ${texts.arrived.down(down)}`
   }
   if (saved < travel.of) return texts.arrived.some(saved, travel.of)
-  return saved > times.length ? texts.arrived.late(travel.of) : texts.arrived.all(travel.of, Math.max(...times))
+  return texts.arrived.all(travel.of)
 }

@@ -1,10 +1,11 @@
 import { useEffect, useLayoutEffect, useRef } from 'preact/hooks'
 import { useLocation } from 'preact-iso/router'
+import { isProduction } from '../../base/production.ts'
 import { type Features, useFeatures } from '../page-feature.ts'
 import { root } from '../root.ts'
 import { texts } from '../texts.ts'
 import { withScope } from './environment-names.ts'
-import { environment, isEnvironmentChosen, namespace } from './scope.ts'
+import { environment, isEnvironmentChosen, namespace, prefersProduction } from './scope.ts'
 
 /** Scroll positions by screen, for the Back button. */
 const positions = new Map<string, number>()
@@ -79,11 +80,15 @@ function titleOf(path: string, environment: string, features: Features): string 
 
 /** Keeps the namespace and the environment in the URL, so that a reload or a shared link opens the same view. */
 export function useScopeInUrl(): void {
-  const { url, route } = useLocation()
+  const { url, path, query, route } = useLocation()
+  useLayoutEffect(() => {
+    prefersProduction.value =
+      ['user', 'now'].includes(screenOf(path)) && (!query.env || (isProduction(query.env) && isReturning))
+  }, [path])
   const space = namespace.value
   const env = isEnvironmentChosen.value ? environment.value : undefined
   useLayoutEffect(() => {
-    const wanted = withScope(url, space, env)
+    const wanted = withScope(url, space, env && environment.peek())
     if (wanted !== url) route(wanted, true)
   }, [url, space, env, route])
 }

@@ -34,19 +34,17 @@ export const changesTexts = {
 
   now: {
     stops: 'Stopped flags',
-    releases: 'Running releases',
+    releases: 'Running and upcoming releases',
     proposals: 'Pending proposals',
     none: 'None in any namespace',
     showAll: (count: number) => `Show all ${count}`,
-    count: (count: number, hours: number, hasMore: boolean) =>
-      `${hasMore ? `${count.toLocaleString('en')}+ changes` : counted(count, 'change')} in the last ${hours === 1 ? 'hour' : `${hours} hours`}, on all nodes`,
-    hours: (hours: number) => `${hours} h`,
-    conflicts: (count: number) => (count === 0 ? 'No conflicts' : `${counted(count, 'conflict')} to review`),
-    emptyHeading: (hours: number) => `No changes in the last ${hours === 1 ? 'hour' : `${hours} hours`}`,
-    emptyText: 'Choose a longer period to see earlier changes.',
   },
 
   audit: {
+    scope: 'Changes to show',
+    reached: (environment: string) => `Reached ${environment}`,
+    all: 'All changes',
+    noneRecently: 'None of the latest changes match these filters',
     key: 'Flag, segment or key ID',
     actor: 'Changed by',
     from: 'From',

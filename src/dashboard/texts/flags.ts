@@ -34,6 +34,7 @@ export const flagsTexts = {
     keyHint: 'Your code uses this key.',
     descriptionLabel: 'Description',
     createNow: 'Create flag',
+    offServing: (variation: string) => `Off, serving ${variation}`,
     mayNot: 'You do not have permission to change flags',
   },
 
@@ -45,18 +46,21 @@ export const flagsTexts = {
   },
 
   switchOff: {
-    heading: (key: string) => `Turn off ${key}?`,
-    text: (variation: string | undefined) =>
+    killSwitch: (environment: string) => `Kill switch in ${environment}`,
+    heading: (key: string, environment: string) => `Turn off ${key} in ${environment}?`,
+    staysOn: (environment: string) => `It stays on in ${environment}.`,
+    instead: (environment: string) => `Switch to ${environment}`,
+    text: (environment: string, variation: string | undefined) =>
       variation === 'off'
-        ? 'The flag will be off for all users.'
-        : `All users will get ${variation === undefined ? 'the default value in the code' : `the variation ${variation}`}.`,
+        ? `The flag will be off for all users in ${environment}.`
+        : `All users in ${environment} will get ${variation === undefined ? 'the default value in the code' : `the variation ${variation}`}.`,
     onlyDefault: (declared: readonly string[]) =>
       `This does not affect ${listed(declared)}, only applications that use default.`,
     holds: 'Rollouts stop, and the flag stays off until someone turns it on, even after an import or an undo.',
     inEnvironment: 'Environment',
     reason: 'Reason (shown in the history)',
     reasonShort: 'Reason',
-    go: 'Turn off',
+    go: (environment: string) => `Turn off in ${environment}`,
     switchedOff: (key: string, environments: readonly string[]) => `${key} is off in ${listed(environments)}`,
     unconfirmed: (key: string) => `Still waiting for the cluster to confirm your change to ${key}…`,
     switchedOn: (key: string, environments: readonly string[]) => `${key} is on in ${listed(environments)}`,
@@ -97,12 +101,14 @@ export const flagsTexts = {
     soon: (share: string, time: string) => `next: ${share}, ${time}`,
     over: (key: string, environment: string) => `${key} has no active rollout in ${environment}`,
     overText: 'To start one, open the flag and choose Release.',
+    upcoming: (step: string) => `It is scheduled to be ${step}.`,
+    addPercentage: 'Roll out to a percentage',
     toFlag: 'View flag',
     choose: 'Choose a flag',
     next: 'Next scheduled step',
     guards: 'Guards',
     unguarded: 'None',
-    scheduled: 'Scheduled',
+    scheduled: 'In progress',
     manual: 'Manual',
     bandit: ({ event, better }: { readonly event: string; readonly better?: 'up' | 'down' }) =>
       `Automatic: ${better === 'down' ? 'minimizes' : 'maximizes'} ${event}`,

@@ -7,7 +7,6 @@ export const frameTexts = {
     connectedTo: (node: string) => `Connected to ${node}`,
     nodes: (healthy: number, of: number) => (healthy === of ? counted(of, 'node') : `${healthy} of ${of} nodes`),
     agree: (agreeing: number, of: number) => `${agreeing} of ${of} nodes in sync`,
-    viewMesh: 'View cluster',
     connecting: 'Connecting',
     cutOff: 'Disconnected',
     namespace: 'Namespace',

@@ -4,8 +4,7 @@ import type { Load } from '../api/types.ts'
 /** The nodes, and where a change has arrived. */
 export const meshTexts = {
   arrived: {
-    all: (nodes: number, ms: number) => (nodes === 1 ? `Saved in ${ms} ms` : `Saved on ${nodes} nodes in ${ms} ms`),
-    late: (nodes: number) => `Saved on ${nodes} nodes`,
+    all: (nodes: number) => (nodes === 1 ? 'Saved' : `Saved on ${nodes} nodes`),
     some: (nodes: number, of: number) => `Saved on ${nodes} of ${counted(of, 'node')}`,
     down: (names: readonly string[]) =>
       `${names.length > 3 ? counted(names.length, 'node') : listed(names)} ${names.length === 1 ? 'is' : 'are'} down.`,

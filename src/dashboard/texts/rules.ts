@@ -4,6 +4,8 @@ import { counted } from '../../authoring/description/words.ts'
 /** Rules, conditions and differences as sentences. */
 export const rulesTexts = {
   sentence: {
+    blankRule: 'Enter a condition, or add a segment',
+    blankTarget: 'Enter one or more user keys',
     if: 'If',
     and: 'and',
     andIf: 'and if',

@@ -1,4 +1,4 @@
-import { counted } from '../../authoring/description/words.ts'
+import { counted, listed } from '../../authoring/description/words.ts'
 
 /** The screen with all flags of a user. */
 export const userTexts = {
@@ -13,6 +13,13 @@ export const userTexts = {
     changed: (count: number, to: string) =>
       count === 0 ? `No differences from ${to}` : `${count.toLocaleString('en')} different from ${to}`,
     segments: (names: readonly string[]) => `in ${names.length === 1 ? 'segment' : 'segments'} ${names.join(', ')}`,
+    filter: 'Filter by flag',
+    dependsOn: (names: readonly string[]) => `Depends on ${listed(names)}`,
+    without: (names: readonly string[], variation: string) =>
+      `Without ${names.join(' or ')}, the answer would be ${variation}`,
+    missing: (count: number) =>
+      `${counted(count, 'answer')} ${count === 1 ? 'depends' : 'depend'} on attributes that your application sends. Enter the ones you know.`,
+    update: 'Update answers',
     gets: 'Gets',
     why: 'Reason',
     explain: 'Explain',

@@ -2,6 +2,7 @@ import { useState } from 'preact/hooks'
 import { effectOfRemoval } from '../../../authoring/edits/removed-environment.ts'
 import { pathOf } from '../../api/client.ts'
 import { Button } from '../../components/button.tsx'
+import { Menu } from '../../components/menu.tsx'
 import { ReasonDialog } from '../../components/reason-dialog.tsx'
 import { loadDeclared } from '../../state/declared.ts'
 import { startEnvironment } from '../../state/environment-names.ts'
@@ -12,9 +13,9 @@ import { taskTexts } from '../../texts/tasks.ts'
 
 const t = taskTexts.environment
 
-/** Deletes an environment with its settings. The dialog names the flags that this turns on or off. */
-export function DeleteEnvironment({ name }: { readonly name: string }) {
-  const [isAsking, setAsking] = useState(false)
+/** A menu to delete an environment with its settings. The dialog names the flags that this turns on or off. */
+export function DeleteEnvironment({ names }: { readonly names: readonly string[] }) {
+  const [name, setName] = useState('')
   const { switched, retargeted } = effectOfRemoval(flags.value.values(), name)
   async function remove(reason?: string): Promise<void> {
     await write('', pathOf('environments', name), {
@@ -32,17 +33,23 @@ export function DeleteEnvironment({ name }: { readonly name: string }) {
   }
   return (
     <>
-      <Button look="ghost" onClick={() => setAsking(true)}>
-        {t.remove(name)}
-      </Button>
-      {isAsking && (
+      <Menu>
+        <div class="form">
+          {names.map((one) => (
+            <Button look="ghost" onClick={() => setName(one)}>
+              {t.remove(one)}
+            </Button>
+          ))}
+        </div>
+      </Menu>
+      {name !== '' && (
         <ReasonDialog
           heading={t.removeHeading(declared.value.length > 0 ? t.inAllNamespaces(name) : name)}
           text={t.removeText(switched, retargeted)}
           action={taskTexts.remove.action}
           isGrave
           isProposed={false}
-          onClose={() => setAsking(false)}
+          onClose={() => setName('')}
           onGo={(reason) => void remove(reason).catch(showProblem)}
         />
       )}

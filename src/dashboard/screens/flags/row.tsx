@@ -1,6 +1,8 @@
 import { describeAudience } from '../../../authoring/description/settings-text.ts'
+import { uncapitalized } from '../../../authoring/description/words.ts'
 import { servedIn } from '../../../evaluation/model/served.ts'
 import type { Flag } from '../../api/types.ts'
+import { describeOffValue } from '../../changes/served-words.ts'
 import { now } from '../../components/format.ts'
 import { type Selection, SelectRow } from '../../components/selection.tsx'
 import { DaySpark } from '../../components/spark.tsx'
@@ -71,7 +73,9 @@ export function FlagRow({ flag, environments, index, filled, day, stale, selecti
 
 function InEnvironment({ flag, name }: { readonly flag: Flag; readonly name: string }) {
   const { enabled } = servedIn(flag, name, now.value)
-  const text = enabled ? describeAudience(flag, name, now.value) : texts.off
+  const text = enabled
+    ? describeAudience(flag, name, now.value)
+    : uncapitalized(describeOffValue(flag, name) ?? texts.off)
   return (
     <div class="env">
       <Switch flag={flag} environment={name} enabled={enabled} />

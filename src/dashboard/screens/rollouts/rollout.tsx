@@ -1,10 +1,10 @@
 import { useLayoutEffect } from 'preact/hooks'
 import { useRoute } from 'preact-iso/router'
-import { describeShares } from '../../../authoring/description/settings-text.ts'
+import { describeNextStep, describeShares } from '../../../authoring/description/settings-text.ts'
 import type { PendingStep } from '../../../evaluation/model/pending-steps.ts'
 import { type Running, rolledOut, rolloutIn, runningIn } from '../../../evaluation/model/served.ts'
 import type { Flag, Rollout } from '../../api/types.ts'
-import { now, weekdayTime } from '../../components/format.ts'
+import { exactTime, now } from '../../components/format.ts'
 import { EnvironmentBadge } from '../../components/reason-dialog.tsx'
 import { Empty } from '../../components/states.tsx'
 import { Stops } from '../../flags/stops.tsx'
@@ -17,9 +17,9 @@ import { environment, flags, may } from '../../state/scope.ts'
 import { listen } from '../../state/shortcuts.ts'
 import { texts } from '../../texts.ts'
 import { RecentChanges } from '../flag/history.tsx'
-import { TimeLine } from '../flag/schedule/schedule-card.tsx'
 import { flagPath } from '../paths.ts'
 import { Steps } from './running.tsx'
+import { TimeLine } from './time-line.tsx'
 
 const t = texts.rollouts
 
@@ -58,7 +58,7 @@ export function RolloutScreen() {
       {flag && <Stops flag={flag} environment={environment.value} hasActions />}
       <div class="stack">
         {running?.next && !running.next.at && <Waiting flag={running.flag} step={running.next} />}
-        {flag && watched ? <Watched flag={flag} rollout={watched} /> : <Over name={key} />}
+        {flag && watched ? <Watched flag={flag} rollout={watched} /> : <Over name={key} flag={flag} />}
       </div>
     </section>
   )
@@ -69,7 +69,7 @@ function Now({ running: { flag, weights, next } }: { readonly running: Running }
     <span class="share">
       <Division flag={flag} weights={weights} />
       <b>{describeShares(flag, weights)}</b>
-      {next?.at && <span class="quiet">{t.soon(describeShares(flag, next.weights), weekdayTime(next.at))}</span>}
+      {next?.at && <span class="quiet">{t.soon(describeShares(flag, next.weights), exactTime(next.at))}</span>}
     </span>
   )
 }
@@ -101,9 +101,10 @@ function Watched({ flag, rollout }: { readonly flag: Flag; readonly rollout: Rol
   )
 }
 
-function Over({ name }: { readonly name: string }) {
+function Over({ name, flag }: { readonly name: string; readonly flag: Flag | undefined }) {
+  const next = flag && describeNextStep(flag, environment.value, now.value, exactTime)
   return (
-    <Empty icon="rollouts" heading={t.over(name, environment.value)} text={t.overText}>
+    <Empty icon="rollouts" heading={t.over(name, environment.value)} text={next ? t.upcoming(next) : t.overText}>
       <a class="btn" href={flagPath(name)}>
         {t.toFlag}
       </a>

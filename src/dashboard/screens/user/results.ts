@@ -77,13 +77,16 @@ export function reasonOf(flag: Flag, environment: string, result: UserResult): s
     rule && condition && `${stepPlace(rule, steps)}: ${joinPieces(describeCondition(condition, overviewAt()))}`,
     split && shareWords(split),
   ]
-  return words.filter(Boolean).join('. ') || (t.reasons[reason as keyof typeof t.reasons] ?? reason)
+  // A split that gives everyone the same variation explains nothing.
+  const isTargeted = steps.some(({ kind }) => kind === 'rule' || kind === 'override')
+  const cause = split ? (isTargeted ? 'DEFAULT' : 'STATIC') : reason
+  return words.filter(Boolean).join('. ') || (t.reasons[cause as keyof typeof t.reasons] ?? cause)
 }
 
 function shareWords(split: Step): string {
   const [from, to] = rangeOf(split) ?? []
   if (from === undefined || to === undefined) return stepWords(split)
-  if (from === 0) return to === 100 ? t.reasons.STATIC : t.inFirst(to)
+  if (from === 0) return to === 100 ? '' : t.inFirst(to)
   return to === 100 ? t.notInFirst(from) : t.between(from, to)
 }
 

@@ -6,7 +6,7 @@ import { exactTime } from '../../components/format.ts'
 import { Screen } from '../../components/layout.tsx'
 import { Empty, ErrorMessage, Skeleton } from '../../components/states.tsx'
 import { UserFields } from '../../flags/user-fields.tsx'
-import { type AskedUser, rememberUser, userOf } from '../../state/asked-user.ts'
+import { type AskedUser, attributesOf, rememberUser, userOf } from '../../state/asked-user.ts'
 import { isLoaded } from '../../state/flags.ts'
 import { environment, environments, flags, namespace } from '../../state/scope.ts'
 import { texts } from '../../texts.ts'
@@ -42,6 +42,17 @@ export function UserScreen() {
     setAsked(key === '' ? undefined : linked)
   }, [key])
   const { found, problem } = useResults(asked)
+  function addAttributes(lines: readonly string[]): void {
+    if (!asked) return
+    const next = { ...asked, user: { ...asked.user, attributes: [asked.user.attributes, ...lines].join('\n').trim() } }
+    setQuestion(next)
+    setAsked(next)
+  }
+  function changeUser(next: AskedUser): void {
+    // One customer's attributes would give a wrong answer for the next.
+    const isLeftOver = next.key !== user.key && user.attributes === userOf(user.key).attributes
+    change({ user: isLeftOver ? userOf(next.key) : next })
+  }
   return (
     <Screen heading={texts.screens.user} head={<span class="quiet">{t.question}</span>}>
       <form
@@ -52,7 +63,7 @@ export function UserScreen() {
           route(userPath(user.key), true)
         }}
       >
-        <UserFields user={user} rows={2} onChange={(next) => change({ user: next })} />
+        <UserFields user={user} rows={2} onChange={changeUser} />
         <SelectField
           label={t.compare}
           value={versus}
@@ -74,7 +85,7 @@ export function UserScreen() {
         </button>
       </form>
       {problem && <ErrorMessage problem={problem} />}
-      {found ? <UserFlags found={found} /> : asked && !problem && <Skeleton />}
+      {found ? <UserFlags found={found} onAdd={addAttributes} /> : asked && !problem && <Skeleton />}
       {!asked && <Empty icon="user" heading={t.emptyHeading} text={t.emptyText} />}
     </Screen>
   )
@@ -117,5 +128,11 @@ async function look(asked: Question, namespace: string, environment: string): Pr
     resultsFor(user, keys, { namespace, ...other }),
   ])
   rememberUser(user)
-  return { environment, now, before, beforeLabel: isPlace ? versus.slice(1) : exactTime(atMs) }
+  return {
+    environment,
+    given: Object.keys(attributesOf(user)),
+    now,
+    before,
+    beforeLabel: isPlace ? versus.slice(1) : exactTime(atMs),
+  }
 }

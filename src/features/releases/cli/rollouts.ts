@@ -1,5 +1,10 @@
 import type { Command } from 'commander'
-import { describeNextStep, describeSettings, describeShares } from '../../../authoring/description/settings-text.ts'
+import {
+  describeNextStep,
+  describeSettings,
+  describeShares,
+  findNextChangeMs,
+} from '../../../authoring/description/settings-text.ts'
 import { findRelease } from '../../../authoring/releases/plan.ts'
 import { releaseState } from '../../../authoring/releases/states.ts'
 import { clusterNow } from '../../../base/cluster-clock.ts'
@@ -62,15 +67,22 @@ async function rolloutsIn(session: Session, flags: ReadonlyMap<string, Flag>, en
   ])
   const nowMs = clusterNow()
   const running = runningIn(flags.values(), environment, nowMs).map(({ flag }) => flag.key)
-  return [...new Set([...stops.map(({ key }) => key), ...running])].flatMap((key): readonly ListedRollout[] => {
-    const flag = flags.get(key)
-    const rollout = flag && rolloutIn(flag, environment)
-    if (!rollout) return []
-    const [next] = pendingSteps(rollout, nowMs)
-    const stop = stops.find((one) => one.key === key)
-    const guards = guarded?.rollouts.find((one) => one.key === key)
-    return [{ key, environment, ...servedIn(flag, environment, nowMs), next, stop, ...guards }]
-  })
+  const upcoming = new Set(
+    [...flags.values()]
+      .filter((flag) => findNextChangeMs(flag, environment, nowMs) !== undefined)
+      .map(({ key }) => key),
+  )
+  return [...new Set([...stops.map(({ key }) => key), ...running, ...upcoming])].flatMap(
+    (key): readonly ListedRollout[] => {
+      const flag = flags.get(key)
+      const rollout = flag && rolloutIn(flag, environment)
+      if (!flag || !(rollout || upcoming.has(key))) return []
+      const [next] = pendingSteps(rollout, nowMs)
+      const stop = stops.find((one) => one.key === key)
+      const guards = guarded?.rollouts.find((one) => one.key === key)
+      return [{ key, environment, ...servedIn(flag, environment, nowMs), next, stop, ...guards }]
+    },
+  )
 }
 
 function describeRollouts(listed: readonly ListedRollout[], flags: ReadonlyMap<string, Flag>, session: Session) {

@@ -1,4 +1,4 @@
-import { count, weekdayTime } from '../../../dashboard/components/format.ts'
+import { count, exactTime } from '../../../dashboard/components/format.ts'
 import type { RateCurve, RatePoint } from '../model/rate-history.ts'
 import { progressTexts as t } from './texts.ts'
 
@@ -45,8 +45,8 @@ export function RateChart({ event, points }: RateCurve) {
         ))}
       </svg>
       <div class="rates-times" aria-hidden="true">
-        <span>{weekdayTime(first.at)}</span>
-        <span>{weekdayTime(last.at)}</span>
+        <span>{exactTime(first.at)}</span>
+        <span>{exactTime(last.at)}</span>
       </div>
     </figure>
   )

@@ -2,7 +2,7 @@ import { findRelease, percentageOf } from '../../../authoring/releases/plan.ts'
 import { releaseState } from '../../../authoring/releases/states.ts'
 import { pathOf } from '../../../dashboard/api/client.ts'
 import { Button } from '../../../dashboard/components/button.tsx'
-import { now, percent, weekdayTime } from '../../../dashboard/components/format.ts'
+import { exactTime, now, percent } from '../../../dashboard/components/format.ts'
 import { NotLoaded } from '../../../dashboard/components/states.tsx'
 import { switchingOff } from '../../../dashboard/flags/switch.tsx'
 import type { FlagProps } from '../../../dashboard/page-feature.ts'
@@ -73,10 +73,10 @@ function Progress({ flag, rollout, release }: FlagProps & ReleaseProps) {
       <Timeline rollout={rollout} release={release} tone={tones[shown]} />
       <p>
         {t.summaries[waiting ? 'running' : state](shareOf(weightsOf({ rollout }, now.value)))}{' '}
-        {running?.next?.at && !waiting && t.scheduled(shareOf(running.next.weights), weekdayTime(running.next.at))}
+        {running?.next?.at && !waiting && t.scheduled(shareOf(running.next.weights), exactTime(running.next.at))}
         {running?.next &&
           waiting &&
-          texts.rollouts.waiting(shareOf(running.next.weights), waitingText(waiting, now.value, weekdayTime))}
+          texts.rollouts.waiting(shareOf(running.next.weights), waitingText(waiting, now.value, exactTime))}
       </p>
       {silent && <p class="note">{releaseTexts.testEvent(silent.event)}</p>}
       <NotLoaded what="guards" problem={problem} />
@@ -104,7 +104,7 @@ function Timeline({ rollout, release: { variation, percentages }, tone }: Releas
   const current = percentageOf(weightsOf({ rollout }, now.value), variation)
   const pending = pendingSteps(rollout, now.value).map(({ at, weights }) => ({
     percentage: percentageOf(weights, variation),
-    note: at && weekdayTime(at),
+    note: at && exactTime(at),
   }))
   const planned = percentages
     .filter((percentage) => percentage > current)

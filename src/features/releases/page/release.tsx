@@ -6,7 +6,7 @@ import { clusterNow } from '../../../base/cluster-clock.ts'
 import type { Flag } from '../../../dashboard/api/types.ts'
 import { Button } from '../../../dashboard/components/button.tsx'
 import { SelectField, TextField } from '../../../dashboard/components/fields.tsx'
-import { now, weekdayTime } from '../../../dashboard/components/format.ts'
+import { exactTime, now } from '../../../dashboard/components/format.ts'
 import { ReasonDialog } from '../../../dashboard/components/reason-dialog.tsx'
 import { NotLoaded } from '../../../dashboard/components/states.tsx'
 import { PatchPreview } from '../../../dashboard/flags/impact.tsx'
@@ -21,6 +21,7 @@ import { showProblem } from '../../../dashboard/state/toast.ts'
 import { showWritten } from '../../../dashboard/state/undo.ts'
 import { unlessForbidden, useAudit } from '../../../dashboard/state/use-response.ts'
 import { patchFlag } from '../../../dashboard/state/writes.ts'
+import { texts } from '../../../dashboard/texts.ts'
 import { rolloutIn } from '../../../evaluation/model/served.ts'
 import { mainVariation, parsePercentage } from '../../../evaluation/model/values/percentage.ts'
 import {
@@ -78,6 +79,9 @@ function ReleaseButton({ label, ...release }: ReleaseProps & { readonly label: s
 function ReleaseDialog({ flag, environment, onClose }: ReleaseProps & { readonly onClose: () => void }) {
   const names = Object.keys(flag.variations)
   const [variation, setVariation] = useState(defaultVariation(flag, environment, clusterNow()) ?? '')
+  const formerBy = [rolloutIn(flag, environment)?.bucketBy ?? []].flat().join(', ')
+  const [by, setBy] = useState(formerBy)
+  const split = by.trim() === formerBy ? {} : { bucketBy: by.trim() || 'targetingKey' }
   const [typedSteps, setSteps] = useState<string>()
   const [chosenEveryMs, setEveryMs] = useState<number>()
   const [chosenMinUsers, setMinUsers] = useState<number>()
@@ -98,14 +102,14 @@ function ReleaseDialog({ flag, environment, onClose }: ReleaseProps & { readonly
   const event = guard.event.trim()
   const guards = event === '' ? [] : [{ ...guard, event, against: undefined }]
   const minEvents = guards.length > 0 && minUsers > 0 ? (pace.minEvents ?? 1) : 0
-  const planNow = () => planOf(flag, steps, { environment, variation, guards, everyMs, minUsers, minEvents })
+  const planNow = () => planOf(flag, steps, { environment, variation, guards, everyMs, minUsers, minEvents, split })
   const plan = planNow()
   const isValid = typeof plan !== 'string'
   const affected = isValid ? environmentsAffected(flag, plan.flag, environments.value) : [environment]
   const production = affected.filter(isProduction)
   const isProposed = isValid && needsApproval(flag, plan.flag)
   // The plan's dates move with the clock, which is no reason for another preview.
-  const previewed = useMemo(() => isValid && plan.patch, [flag, steps, variation, everyMs, minUsers, isValid])
+  const previewed = useMemo(() => isValid && plan.patch, [flag, steps, variation, everyMs, minUsers, by, isValid])
 
   async function start(reason: string): Promise<void> {
     // The first step keeps its whole interval, however long the dialog was open.
@@ -150,17 +154,20 @@ function ReleaseDialog({ flag, environment, onClose }: ReleaseProps & { readonly
           onChoose={(text) => setEveryMs(Number(text))}
         />
       </div>
-      <SelectField
-        label={t.minUsers}
-        value={minUsers}
-        options={Object.fromEntries([...userCounts, minUsers].map((count) => [count, t.users(count)]))}
-        onChoose={(text) => setMinUsers(Number(text))}
-      />
+      <div class="pairs">
+        <TextField label={texts.targeting.bucketBy} placeholder={t.byUser} value={by} onText={setBy} />
+        <SelectField
+          label={t.minUsers}
+          value={minUsers}
+          options={Object.fromEntries([...userCounts, minUsers].map((count) => [count, t.users(count)]))}
+          onChoose={(text) => setMinUsers(Number(text))}
+        />
+      </div>
       <NotLoaded what="steps" problem={unlessForbidden(problem)} />
       <GuardFields guard={guard} environment={environment} isOptional onChange={setGuard} />
       {previewed && <PatchPreview patches={{ [flag.key]: previewed }} isBrief />}
       {isValid ? (
-        <PlanList label={t.plan} lines={planLines(plan.flag, environment, now.value, weekdayTime)} />
+        <PlanList label={t.plan} lines={planLines(plan.flag, environment, now.value, exactTime)} />
       ) : (
         <p class="err" role="alert">
           {plan}

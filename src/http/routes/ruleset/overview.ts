@@ -40,7 +40,7 @@ export function overviewRoutes(app: App, { catalog: { ruleset } }: Pick<RouteSer
       access: readingOverview,
       operation: {
         tag: 'Flags',
-        summary: 'List running releases and stopped flags',
+        summary: 'List running releases, upcoming changes and stopped flags',
         responses: { 200: statusResponse },
       },
     },
@@ -87,8 +87,8 @@ function releasesOf(flag: Flag, asked: readonly string[] | undefined): CompanySt
   const nowMs = nodeTime.wallMs()
   return (asked ?? [defaultEnvironment, ...Object.keys(environments)]).flatMap((environment) => {
     const [running] = runningIn([flag], environment, nowMs)
-    if (!running?.next && !running?.rollout.guards) return []
     const next = describeNextStep(flag, environment, nowMs, (at) => utcText(at))
+    if (!next && !running?.next && !running?.rollout.guards) return []
     return { namespace, key, environment, now: describeSettings(flag, environment, nowMs), next }
   })
 }

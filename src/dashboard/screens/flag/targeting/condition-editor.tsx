@@ -4,6 +4,7 @@ import { texts } from '../../../texts.ts'
 import { JsonField } from '../json-tab.tsx'
 import { newWindow } from '../schedule/window-fields.tsx'
 import { ConditionFields } from './condition-fields.tsx'
+import { useBlankRows } from './use-blank-rows.ts'
 
 const t = texts.targeting
 
@@ -16,35 +17,43 @@ interface ConditionEditorProps {
 
 /** Shows fields for a list of plain conditions that must all match, and JSON for other conditions. */
 export function ConditionEditor({ known, condition, onChange }: ConditionEditorProps) {
-  const conditions = plainConditions(condition)
-  const setAll = (next: readonly Condition[]) => onChange(next.length === 1 ? (next[0] as Condition) : { all: next })
+  const plain = plainConditions(condition)
+  const [rows, setRows] = useBlankRows(plain ?? [], isBlankCondition, (next) =>
+    onChange(next.length === 1 ? (next[0] as Condition) : { all: next }),
+  )
+  if (!plain)
+    return <JsonField label={t.condition} value={condition} onChange={(next) => onChange(next as Condition)} />
+  const add = (row: Condition) => () => setRows([...rows.filter((one) => !isBlankCondition(one)), row])
   return (
     <>
-      {conditions?.map((one, index) => (
+      {rows.map((one, index) => (
         <ConditionFields
           known={known}
           condition={one}
-          onChange={(next) => setAll(conditions.flatMap((held, i) => (i === index ? (next ?? []) : held)))}
+          onChange={(next) => setRows(rows.flatMap((row, i) => (i === index ? (next ?? []) : row)))}
         />
       ))}
-      {conditions === undefined && (
-        <JsonField label={t.condition} value={condition} onChange={(next) => onChange(next as Condition)} />
-      )}
-      {conditions && (
-        <div class="actions adding">
-          <Button icon="plus" onClick={() => setAll([...conditions, { attribute: 'plan', op: 'eq', values: [''] }])}>
-            {t.addCondition}
-          </Button>
-          <Button icon="plus" onClick={() => setAll([...conditions, { segment: '' }])}>
-            {t.addSegment}
-          </Button>
-          <Button icon="plus" onClick={() => setAll([...conditions, { during: newWindow() }])}>
-            {t.addWindow}
-          </Button>
-        </div>
-      )}
+      <div class="actions adding">
+        <Button icon="plus" onClick={add(blankCondition)}>
+          {t.addCondition}
+        </Button>
+        <Button icon="plus" onClick={add({ segment: '' })}>
+          {t.addSegment}
+        </Button>
+        <Button icon="plus" onClick={add({ during: newWindow() })}>
+          {t.addWindow}
+        </Button>
+      </div>
     </>
   )
+}
+
+export const blankCondition: Condition = { attribute: '', op: 'in', values: [] }
+
+/** A half-filled condition is not blank: dropping it would widen the rule, so the node rejects it instead. */
+export function isBlankCondition(condition: Condition): boolean {
+  if ('segment' in condition) return condition.segment === ''
+  return 'attribute' in condition && condition.attribute === '' && !condition.values?.length
 }
 
 /** Returns the conditions for the fields, or undefined if one is nested or an expression. */

@@ -1,6 +1,7 @@
 import type { Piece } from '../../../../authoring/description/describe-rule.ts'
 import { subjectName } from '../../../../authoring/description/describe-rule.ts'
 import { formatList, parseList } from '../../../../base/text/list-text.ts'
+import { offOf, onOf } from '../../../../evaluation/model/served.ts'
 import type { Flag, Overrides } from '../../../api/types.ts'
 import { Button, RemoveButton } from '../../../components/button.tsx'
 import { SelectField } from '../../../components/fields.tsx'
@@ -9,7 +10,9 @@ import { TextInput } from '../../../components/text-input.tsx'
 import { Sentence } from '../../../flags/sentence.tsx'
 import { setPart } from '../../../state/drafts.ts'
 import { texts } from '../../../texts.ts'
+import { addTargeting } from './add-targeting.ts'
 import { Line } from './line.tsx'
+import { useBlankRows } from './use-blank-rows.ts'
 
 const t = texts.targeting
 const s = texts.sentence
@@ -26,33 +29,51 @@ interface ExceptionsProps {
   readonly flag: Flag
   readonly overrides: Overrides
   readonly isNew: boolean
+  /** Called when the user removes the last row. */
+  readonly onEmpty: () => void
 }
 
 /** Individual targets, which take precedence over rules. */
-export function Exceptions({ flag, overrides, isNew }: ExceptionsProps) {
+export function Exceptions({ flag, overrides, isNew, onEmpty }: ExceptionsProps) {
   const all = Object.entries(overrides).flatMap(([attribute, values]) =>
     Object.entries(values).map(([value, variation]): Exception => ({ attribute, value, variation })),
   )
-  const set = (next: readonly Exception[]) => {
+  const save = (next: readonly Exception[]) => {
     const grouped: Record<string, Record<string, string>> = {}
     for (const { attribute, value, variation } of next)
       grouped[attribute] = { ...grouped[attribute], [value]: variation }
-    setPart('overrides', grouped)
+    if (next.length > 0) addTargeting(flag, 'overrides', grouped)
+    else if (all.length > 0) setPart('overrides', grouped)
   }
-  if (all.length === 0) return null
+  const [rows, setRows] = useBlankRows(
+    all.length === 0 && isNew ? [createBlank(flag)] : all,
+    ({ value }) => value === '',
+    save,
+  )
+  const set = (next: readonly Exception[]) => {
+    if (next.length === 0) onEmpty()
+    setRows(next)
+  }
+  if (rows.length === 0) return null
   return (
     <Line
       path="overrides"
       isNew={isNew}
-      sentence={<Sentence flag={flag} pieces={piecesOf(all)} />}
-      editor={<Editor flag={flag} all={all} set={set} />}
+      sentence={
+        all.length === 0 ? <span class="quiet">{s.blankTarget}</span> : <Sentence flag={flag} pieces={piecesOf(all)} />
+      }
+      editor={<Editor flag={flag} all={rows} set={set} />}
     />
   )
 }
 
 /** Returns an individual target to start with. */
 export function firstException(flag: Flag, user: string = t.newUser): Overrides {
-  return { targetingKey: { [user]: Object.keys(flag.variations)[0] ?? '' } }
+  return { targetingKey: { [user]: createBlank(flag).variation } }
+}
+
+function createBlank(flag: Flag): Exception {
+  return { attribute: 'targetingKey', value: '', variation: onOf(flag) || offOf(flag) }
 }
 
 function piecesOf(all: readonly Exception[]): readonly Piece[] {
@@ -79,7 +100,7 @@ function Editor({ flag, all, set }: EditorProps) {
     set(all.map((one, i) => (i === index ? { ...one, ...next } : one)))
   const replace = (index: number, values: readonly string[]) =>
     set(all.flatMap((one, i) => (i === index ? values.map((value) => ({ ...one, value })) : one)))
-  const add = () => set([...all, { attribute: 'targetingKey', value: t.newUser, variation: names[0] ?? '' }])
+  const add = () => set([...all, createBlank(flag)])
   return (
     <>
       {all.map(({ attribute, value, variation }, index) => (

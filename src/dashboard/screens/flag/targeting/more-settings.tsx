@@ -9,8 +9,6 @@ import { taskTexts } from '../../../texts/tasks.ts'
 import { texts } from '../../../texts.ts'
 import { setHours } from '../schedule/weekly-hours.tsx'
 import { newWindow } from '../schedule/window-fields.tsx'
-import { addTargeting } from './add-targeting.ts'
-import { firstException } from './exceptions.tsx'
 import { firstPrerequisite } from './prerequisites.tsx'
 
 interface MoreSettingsProps {
@@ -44,7 +42,7 @@ export function MoreSettings({ flag, stored, onAdd, onPlan }: MoreSettingsProps)
       },
     Object.keys(overrides).length === 0 && {
       label: texts.targeting.addException,
-      run: add('overrides', () => addTargeting(flag, 'overrides', firstException(flag))),
+      run: () => onAdd('overrides'),
     },
   ]
   return (

@@ -1,9 +1,11 @@
+import { useLayoutEffect, useState } from 'preact/hooks'
 import { clusterNow } from '../../../../base/cluster-clock.ts'
 import { settingsIn } from '../../../../evaluation/model/effective-settings.ts'
 import { onOf, rolledOut, servedIn } from '../../../../evaluation/model/served.ts'
 import { percentageServe } from '../../../../evaluation/model/values/percentage.ts'
 import type { Flag, Serve } from '../../../api/types.ts'
-import { percent } from '../../../components/format.ts'
+import { Button } from '../../../components/button.tsx'
+import { now, percent } from '../../../components/format.ts'
 import { PercentField } from '../../../components/percent-field.tsx'
 import { Variation } from '../../../flags/variation.tsx'
 import { setPart } from '../../../state/drafts.ts'
@@ -15,8 +17,31 @@ const t = texts.rollout
 const columns = 50
 const people = 100
 
+interface SliderProps {
+  readonly flag: Flag
+  readonly stored: Flag
+}
+
+/** Shows the slider if the default rule has a percentage. Otherwise, a button opens it. */
+export function RolloutSlider({ flag, stored }: SliderProps) {
+  const [isOpened, setOpened] = useState(false)
+  useLayoutEffect(() => {
+    if (isOpened) document.querySelector<HTMLElement>('.slider input')?.focus()
+  }, [isOpened])
+  const isSplit = [flag, stored].some((one) => servedIn(one, environment.value, now.value).weights.length > 1)
+  if (isSplit || isOpened) return <Slider flag={flag} stored={stored} />
+  if (!may('write')) return null
+  return (
+    <div class="offers">
+      <Button look="ghost open-slider" icon="rollouts" onClick={() => setOpened(true)}>
+        {texts.rollouts.addPercentage}
+      </Button>
+    </div>
+  )
+}
+
 /** A slider for the default rollout, and 100 circles that each represent 1% of the users. */
-export function RolloutSlider({ flag, stored }: { readonly flag: Flag; readonly stored: Flag }) {
+function Slider({ flag, stored }: SliderProps) {
   const name = environment.value
   const before = servedIn(stored, name, clusterNow())
   const after = servedIn(flag, name, clusterNow())

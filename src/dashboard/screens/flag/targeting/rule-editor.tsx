@@ -1,7 +1,8 @@
+import { sameJson } from '../../../../evaluation/model/values/same-json.ts'
 import type { Flag, Rule } from '../../../api/types.ts'
 import { Button } from '../../../components/button.tsx'
 import { texts } from '../../../texts.ts'
-import { ConditionEditor } from './condition-editor.tsx'
+import { blankCondition, ConditionEditor } from './condition-editor.tsx'
 import { ServeEditor } from './serve-editor.tsx'
 
 const t = texts.targeting
@@ -18,7 +19,12 @@ interface RuleEditorProps {
 export function RuleEditor({ flag, rule, onChange, onMove }: RuleEditorProps) {
   return (
     <>
-      <ConditionEditor known={flag} condition={rule.if} onChange={(next) => onChange({ ...rule, if: next })} />
+      <ConditionEditor
+        known={flag}
+        condition={rule.if}
+        // A rule without conditions would match everyone.
+        onChange={(next) => onChange({ ...rule, if: sameJson(next, { all: [] }) ? blankCondition : next })}
+      />
       <ServeEditor flag={flag} serve={rule.serve} onChange={(serve) => onChange({ ...rule, serve })} />
       <div class="actions">
         <Button icon="up" disabled={!onMove.up} onClick={onMove.up}>

@@ -3,6 +3,7 @@ import { isDefaultStickiness } from '../../../../authoring/edits/default-stickin
 import { createSiblingRollout } from '../../../../authoring/edits/rule-percentages.ts'
 import { formatList, parseList } from '../../../../base/text/list-text.ts'
 import { settingsIn } from '../../../../evaluation/model/effective-settings.ts'
+import { offOf, onOf } from '../../../../evaluation/model/served.ts'
 import type { Flag, Serve } from '../../../api/types.ts'
 import { SelectField } from '../../../components/fields.tsx'
 import { PercentField } from '../../../components/percent-field.tsx'
@@ -28,7 +29,8 @@ export function ServeEditor({ flag, serve, onChange }: ServeEditorProps) {
       onChange({ variation: name })
       return
     }
-    const [first = '', ...others] = names
+    // Users without a key get the last variation, and a larger first share keeps its users.
+    const [first = '', ...others] = names.length === 2 ? [onOf(flag), offOf(flag)] : names
     const weights = [
       { variation: first, weight: 5_000 },
       ...others.slice(0, 1).map((variation) => ({ variation, weight: 5_000 })),

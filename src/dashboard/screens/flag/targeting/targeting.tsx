@@ -5,7 +5,7 @@ import { isHoursRule, weeklyHours } from '../../../../authoring/edits/weekly-hou
 import { releaseState } from '../../../../authoring/releases/states.ts'
 import { settingsIn } from '../../../../evaluation/model/effective-settings.ts'
 import { placeOfNewRule } from '../../../../evaluation/model/existing-users.ts'
-import { rolledOut, rolloutIn, servedIn } from '../../../../evaluation/model/served.ts'
+import { offOf, onOf, rolledOut, rolloutIn, servedIn } from '../../../../evaluation/model/served.ts'
 import { sameJson } from '../../../../evaluation/model/values/same-json.ts'
 import type { Flag, Rule } from '../../../api/types.ts'
 import { overviewAt } from '../../../changes/lines.ts'
@@ -19,11 +19,11 @@ import { environment, may } from '../../../state/scope.ts'
 import { texts } from '../../../texts.ts'
 import { RecentChanges } from '../history.tsx'
 import { ScheduleCard } from '../schedule/schedule-card.tsx'
-import { SwitchScheduleCard } from '../schedule/switch-schedule-card.tsx'
+import { ScheduleDialog } from '../schedule/schedule-dialog.tsx'
 import { WeeklyHours } from '../schedule/weekly-hours.tsx'
-import { WeightsScheduleCard } from '../schedule/weights-schedule-card.tsx'
 import { AboutCard } from './about-card.tsx'
 import { addTargeting } from './add-targeting.ts'
+import { blankCondition, isBlankCondition } from './condition-editor.tsx'
 import { Exceptions } from './exceptions.tsx'
 import { ExistingUsers } from './existing-users.tsx'
 import { GetStarted } from './get-started.tsx'
@@ -33,6 +33,7 @@ import { Prerequisites } from './prerequisites.tsx'
 import { RolloutSlider } from './rollout-slider.tsx'
 import { RuleEditor } from './rule-editor.tsx'
 import { ServeEditor } from './serve-editor.tsx'
+import { useBlankRows } from './use-blank-rows.ts'
 import { VariationsCard } from './variations-card.tsx'
 
 const t = texts.targeting
@@ -41,19 +42,16 @@ const t = texts.targeting
 export function Targeting({ flag: stored }: { readonly flag: Flag }) {
   const flag = shown.value ?? stored
   const [isPlanning, setPlanning] = useState(false)
-  const served = servedIn(flag, environment.value, 0)
-  const share = rolledOut(flag, served)
   return (
     <div class="two">
       <div class="stack">
         <GetStarted flag={flag} onPlan={() => setPlanning(true)} />
-        <Rules flag={flag} stored={stored} onPlan={() => setPlanning(true)} />
+        <Rules key={environment.value} flag={flag} stored={stored} onPlan={() => setPlanning(true)} />
         <ExistingUsers flag={flag} stored={stored} />
-        {share !== undefined && (isPlanning || !isReleasing(flag, stored)) && (
-          <ScheduleCard flag={flag} isNew={isPlanning} />
+        {(!isReleasing(flag, stored) || settingsIn(flag, environment.value).switchSchedule.length > 0) && (
+          <ScheduleCard flag={flag} />
         )}
-        {share === undefined && served.weights.length > 0 && <WeightsScheduleCard flag={flag} isNew={isPlanning} />}
-        <SwitchScheduleCard flag={flag} isNew={isPlanning} />
+        {isPlanning && <ScheduleDialog flag={flag} onClose={() => setPlanning(false)} />}
         <Panels place="targeting" flag={stored} />
         <VariationsCard flag={flag} />
       </div>
@@ -68,30 +66,31 @@ export function Targeting({ flag: stored }: { readonly flag: Flag }) {
 interface RulesProps {
   readonly flag: Flag
   readonly stored: Flag
-  /** Shows the fields for a schedule. */
+  /** Opens the schedule dialog. */
   readonly onPlan: () => void
 }
 
 function Rules({ flag, stored, onPlan }: RulesProps) {
   const { targeting } = settingsIn(flag, environment.value)
-  const { rules = [], fallthrough } = targeting
+  const { rules: filled = [], fallthrough } = targeting
+  const [rules, setRules] = useBlankRows(filled, isBlankRule, (next) =>
+    next.length > filled.length ? addTargeting(flag, 'rules', next) : setPart('rules', next),
+  )
   const [added, setAdded] = useState<string>()
   const add = () => {
-    const place = placeOfNewRule(rules)
+    const place = placeOfNewRule(filled)
     setAdded(`rules[${place}]`)
-    addTargeting(flag, 'rules', rules.toSpliced(place, 0, newRule(flag)))
+    setRules(filled.toSpliced(place, 0, newRule(flag)))
   }
+  const blanks = rules.flatMap((rule, index) => (isBlankRule(rule) ? index : []))
   const hours = weeklyHours(rules)
   const set = (index: number, rule: Rule | undefined) =>
-    setPart(
-      'rules',
-      rules.flatMap((one, i) => (i === index ? (rule ?? []) : one)),
-    )
+    setRules(rules.flatMap((one, i) => (i === index ? (rule ?? []) : one)))
   const move = (index: number, by: number) => {
     const next = [...rules]
     const [rule] = next.splice(index, 1)
     next.splice(index + by, 0, rule as Rule)
-    setPart('rules', next)
+    setRules(next)
   }
   return (
     <Card
@@ -109,16 +108,27 @@ function Rules({ flag, stored, onPlan }: RulesProps) {
       }
     >
       <Prerequisites flag={flag} prerequisites={targeting.prerequisites ?? []} isNew={added === 'prerequisites'} />
-      <Exceptions flag={flag} overrides={targeting.overrides ?? {}} isNew={added === 'overrides'} />
-      {hours && <WeeklyHours hours={hours} rules={rules} isNew={added === 'hours'} />}
+      <Exceptions
+        flag={flag}
+        overrides={targeting.overrides ?? {}}
+        isNew={added === 'overrides'}
+        onEmpty={() => setAdded(undefined)}
+      />
+      {hours && <WeeklyHours hours={hours} rules={filled} isNew={added === 'hours'} />}
       {rules.map((rule, index) =>
         isHoursRule(rule) ? null : (
           <Line
             key={rule.id ?? index}
-            path={`rules[${index}]`}
+            path={isBlankRule(rule) ? 'blank' : `rules[${index - blanks.filter((blank) => blank < index).length}]`}
             number={index + (hours ? 0 : 1)}
             isNew={added === `rules[${index}]`}
-            sentence={<Sentence flag={flag} pieces={describeRule(rule, overviewAt(now.value))} />}
+            sentence={
+              isBlankRule(rule) ? (
+                <span class="quiet">{texts.sentence.blankRule}</span>
+              ) : (
+                <Sentence flag={flag} pieces={describeRule(rule, overviewAt(now.value))} />
+              )
+            }
             editor={
               <RuleEditor
                 flag={flag}
@@ -162,6 +172,9 @@ function isReleasing(draft: Flag, stored: Flag): boolean {
 }
 
 function newRule(flag: Flag): Rule {
-  const [variation = ''] = Object.keys(flag.variations)
-  return { if: { attribute: 'country', op: 'in', values: [''] }, serve: { variation } }
+  return { if: blankCondition, serve: { variation: onOf(flag) || offOf(flag) } }
+}
+
+function isBlankRule(rule: Rule): boolean {
+  return isBlankCondition(rule.if)
 }

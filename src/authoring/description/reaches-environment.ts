@@ -1,0 +1,22 @@
+import type { FlagDefinition } from '../../evaluation/model/model.ts'
+import { stepsMs } from '../../evaluation/model/served.ts'
+import { environmentsAffected } from '../edits/affected.ts'
+import { environmentOfEntry } from './entry-text.ts'
+
+type LoggedWrite = Parameters<typeof environmentOfEntry>[0] & {
+  readonly at: string
+  readonly version: string
+  readonly beforeVersion?: string | null
+  readonly stops?: readonly { readonly environment: string }[]
+}
+
+/** Returns whether a change can alter what users get in an environment, or the rules for changing it. */
+export function reachesEnvironment(entry: LoggedWrite, environment: string): boolean {
+  const { kind, before, after, stops = [] } = entry
+  if (kind === 'segment') return true
+  if (kind !== 'flag') return environmentOfEntry(entry) === environment
+  if (!before || !after || stops.some((stop) => stop.environment === environment)) return true
+  const [was, is] = [before, after] as unknown as [FlagDefinition, FlagDefinition]
+  if (entry.version !== entry.beforeVersion) return environmentsAffected(was, is, [environment]).length > 0
+  return stepsMs(is, environment).includes(Date.parse(entry.at))
+}
