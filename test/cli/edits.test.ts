@@ -124,7 +124,7 @@ test('history shows percentages as text', async () => {
   for (const percentage of ['25', '50']) await run('rollout', 'f', percentage)
   await run('rollout', 'f', '75', '--at', '2999-01-01T00:00:00Z')
   const { out } = await run('history', 'f')
-  expect(out).toContain('Everyone: 25% on and 75% off → 50% on and 50% off')
+  expect(out).toContain('Everyone gets 50% on and 50% off instead of 25% on and 75% off')
   expect(out).toContain('Scheduled 75% for 2999-01-01 00:00 UTC')
 })
 

@@ -82,7 +82,7 @@ test('audit says what has changed in one environment in the last hour', async ()
   expect(lines).toEqual([
     expect.stringMatching(/^AT .* DETAILS$/),
     expect.stringMatching(/production is frozen from .* until .* UTC$/),
-    expect.stringMatching(/flag pay .* \[production\] Everyone: on → 25% on and 75% off -- ticket 812/),
+    expect.stringMatching(/flag pay .* \[production\] Everyone gets 25% on and 75% off instead of on -- ticket 812/),
     expect.stringMatching(/created +flag pay/),
     expect.stringMatching(/Environment production created$/),
   ])
@@ -91,7 +91,7 @@ test('audit says what has changed in one environment in the last hour', async ()
 
   const { terminal, output } = recordingTerminal()
   await runCli(['history', 'pay'], env, async () => undefined, { ...terminal, columns: 100 })
-  expect(output.out).toContain('\n  | [production] Everyone: on → 25% on')
+  expect(output.out).toContain('\n  | [production] Everyone gets 25% on')
   expect(Math.max(...output.out.split('\n').map(({ length }) => length))).toBeLessThanOrEqual(100)
   env.FLAGS_ENVIRONMENT = 'production'
   expect((await run('audit')).out).toContain('[staging]')

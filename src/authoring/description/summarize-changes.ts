@@ -1,4 +1,12 @@
-import type { Experiment, FlagDefinition, Guard, Rollout, ScheduleStep, Serve } from '../../evaluation/model/model.ts'
+import type {
+  Experiment,
+  FlagDefinition,
+  Guard,
+  Rollout,
+  ScheduleStep,
+  Serve,
+  SwitchStep,
+} from '../../evaluation/model/model.ts'
 import { bucketsCount } from '../../evaluation/model/names.ts'
 import { pendingSteps } from '../../evaluation/model/pending-steps.ts'
 import { servedIn, weightsOf } from '../../evaluation/model/served.ts'
@@ -54,6 +62,11 @@ export function summarizeChanges(
         const goesOn = before !== null && after !== null && !isOn(before) && isOn(after)
         return serveSentences(flag, { label: named.label, goesOn }, values as (Serve | undefined)[], options)
       }
+      if (name === 'switchSchedule')
+        return switchSentences(
+          [left, right].map((parts) => (parts.get(path) ?? []) as readonly SwitchStep[]),
+          options,
+        )
       if (name === 'experiment') return experimentSentences(values as (Experiment | undefined)[], options)
       return name === 'rules' ? ruleSentences(change, options) : []
     })
@@ -104,6 +117,19 @@ function ruleSentences({ removed, added }: ChangedSetting, { isolate = String }:
   return shortened(sentences)
 }
 
+/** `Scheduled to turn on at 1 Feb 2027, 09:00 UTC` */
+function switchSentences(
+  [before = [], after = []]: readonly (readonly SwitchStep[])[],
+  { atMs, time }: SummaryOptions,
+) {
+  const describe = ({ at, enabled }: SwitchStep) => `to turn ${enabled ? 'on' : 'off'} at ${time(at)}`
+  const canceled = without(before, after).filter(({ at }) => Date.parse(at) > atMs)
+  return shortened([
+    ...without(after, before).map((step) => `Scheduled ${describe(step)}`),
+    ...canceled.map((step) => `No longer scheduled ${describe(step)}`),
+  ])
+}
+
 function experimentSentences(
   [before, after]: readonly (Experiment | undefined)[],
   { isolate = String }: SummaryOptions,
@@ -142,7 +168,7 @@ function serveSentences(
   const guards = (verb: string, own: readonly Guard[] = [], others: readonly Guard[] = []) =>
     without(own, others).map((guard) => `${verb} a guard: ${isolate(describeGuard(guard))}`)
   return [
-    ...(was === is ? [] : [`${label}: ${goesOn ? '' : `${was} → `}${is}`]),
+    ...(was === is ? [] : [`${label} gets ${is}${goesOn ? '' : ` instead of ${was}`}`]),
     ...(canceled.length > 0
       ? [next?.release?.suspendedAt ? 'Put the release on hold' : `Canceled ${steps(canceled)}`]
       : []),

@@ -1,4 +1,5 @@
 import { coverageWarnings } from '../../authoring/warnings/coverage-warnings.ts'
+import { idleStepWarnings } from '../../authoring/warnings/idle-step-warnings.ts'
 import { scheduleWarnings } from '../../authoring/warnings/schedule-warnings.ts'
 import { splitWarnings } from '../../authoring/warnings/split-warnings.ts'
 import { newWarnings } from '../../authoring/warnings/warning.ts'
@@ -93,6 +94,7 @@ export function createWarningCollector({
   const ofRollouts: Warn<FlagDefinition> = (flag, permissions, former) => [
     ...ofFeatures.flatMap((warn) => warn(flag, permissions, former)),
     ...(former ? coverageWarnings(permissions.flag(former), permissions.flag(flag)) : []),
+    ...(former ? idleStepWarnings(permissions.flag(former), permissions.flag(flag), wallMs()) : []),
     ...(former ? splitWarnings(permissions.flag(former), permissions.flag(flag), wallMs()) : []),
   ]
 

@@ -40,7 +40,7 @@ export function CompanyStatusCards() {
   const releases = status.body?.releases.map((one) => ({
     ...one,
     path: rolloutPath(one.key),
-    text: [one.now, one.next].filter(Boolean).join(', '),
+    text: one.next ? `${one.now} (${localizeTime(one.next)})` : one.now,
   }))
   return (
     <div class="statusgrid">
@@ -49,6 +49,11 @@ export function CompanyStatusCards() {
       <Items heading={t.proposals} items={open.body?.proposals.map(itemOf)} problem={open.problem} />
     </div>
   )
+}
+
+/** The node describes a step with its time in UTC. */
+function localizeTime(text: string): string {
+  return text.replace(/(\d{4}-\d\d-\d\d) ([\d:.]+) UTC/, (_, day, time) => exactTime(`${day}T${time}Z`))
 }
 
 function itemOf({ id, changes, environments, author, reason }: Proposal): Item {
@@ -75,7 +80,7 @@ function Items({ heading, items, problem }: ItemsProps) {
   return (
     <Card heading={heading}>
       {problem && <ErrorMessage problem={problem} />}
-      {items?.length === 0 && <p class="stat quiet">{t.none}</p>}
+      {items?.length === 0 && <p class="stat quiet none">{t.none}</p>}
       {items?.slice(0, shownMax).map((item) => (
         <p class="stat">
           <ScopedLink {...item} name={item.key} />

@@ -19,7 +19,7 @@ export const scheduleTexts = {
     cancel: (time: string) => `Cancel the change on ${time}`,
     withDraft: 'This also saves your other changes to this flag.',
     past: 'Choose a time in the future.',
-    noEffect: 'Users will already get this by then, so there is nothing to schedule.',
+    noEffect: 'Users will already get this by then. To postpone a change, first remove it from Upcoming changes.',
     automatic: 'A release or a bandit is setting the percentages. Pause it first.',
     noDefault: 'First choose a variation for users who match no rule.',
     result: 'Changes to',

@@ -29,7 +29,7 @@ test.each([
   ],
   ['Scheduled 100% for 2027-01-05', { schedule: [step(4, 5_000)] }, { schedule: [step(4, 5_000), step(5, 10_000)] }],
   ['Scheduled 2 steps (50% → 100%), starting 2027-01-04', {}, { schedule: [step(4, 5_000), step(5, 10_000)] }],
-  ['Everyone: 10% on and 90% off → 25% on and 75% off', {}, { weights: share(2_500) }],
+  ['Everyone gets 25% on and 75% off instead of 10% on and 90% off', {}, { weights: share(2_500) }],
   // A stop stores the percentage of the step that has passed, which changes nothing for users.
   ['Canceled 100% for 2027-01-04', { schedule: [step(2, 5_000), step(4, 10_000)] }, { weights: share(5_000) }],
 ])('a change of a rollout reads "%s"', (summary, before, after) => {
@@ -38,13 +38,13 @@ test.each([
 
 test('a flag that goes on has no former percentages, because no user had them', () => {
   const off = { ...flagWith({ weights: share(10_000) }), enabled: false }
-  expect(summaryOf(off, flagWith({}))).toEqual(['Switch: off → on', 'Everyone: 10% on and 90% off'])
+  expect(summaryOf(off, flagWith({}))).toEqual(['Switch: off → on', 'Everyone gets 10% on and 90% off'])
 })
 
 test('only a flag with rules has "Everyone else"', () => {
   const rules = [rule('DE')]
   expect(summaryOf(flagWith({}, rules), flagWith({ weights: share(0) }, rules))).toEqual([
-    'Everyone else: 10% on and 90% off → off',
+    'Everyone else gets off instead of 10% on and 90% off',
   ])
 })
 

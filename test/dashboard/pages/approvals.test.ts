@@ -38,7 +38,9 @@ test('one click proposes a change of a protected environment, and the flag shows
   await page.enter('Reason', 'sale')
   await page.click('Propose change')
   await page.text('Change proposed')
-  await page.text(/Proposed by ada: Everyone: 50% on and 50% off → 75% on and 25% off .*waiting for 1 approval/)
+  await page.text(
+    /Proposed by ada: Everyone gets 75% on and 25% off instead of 50% on and 50% off .*waiting for 1 approval/,
+  )
   expect(page.buttons()).not.toContain('Discard')
   expect((await node.as(adminKey, 'GET', '/proposals')).json).toMatchObject({ proposals: [{ reason: 'sale' }] })
 })

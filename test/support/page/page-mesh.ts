@@ -105,7 +105,7 @@ export class PageMesh {
     this.#contexts.push(context)
     const page = await context.newPage()
     // Under load, a click on a page with 10,000 rules takes half a minute.
-    page.setDefaultTimeout(120_000)
+    page.setDefaultTimeout(Number(process.env.FLAGS_BROWSER_TIMEOUT_MS ?? 120_000))
     const faults: string[] = []
     page.on('pageerror', (error) => faults.push(String(error.stack)))
     await page.goto(this.node(index).url + path)

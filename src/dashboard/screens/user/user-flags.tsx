@@ -1,10 +1,14 @@
 import { useState } from 'preact/hooks'
+import { servesOnly } from '../../../authoring/edits/only-targeted.ts'
+import { clusterNow } from '../../../base/cluster-clock.ts'
+import { settingsIn } from '../../../evaluation/model/effective-settings.ts'
 import type { Flag } from '../../api/types.ts'
 import { TextField } from '../../components/fields.tsx'
 import { Table } from '../../components/item-table.tsx'
 import { useGrowing } from '../../components/use-growing.ts'
 import { ScopedLink } from '../../flags/scoped-link.tsx'
 import { Variation } from '../../flags/variation.tsx'
+import { wordsOf } from '../../frame/palette-hits.ts'
 import { withScope } from '../../state/environment-names.ts'
 import { chooseEnvironment, flags, namespace } from '../../state/scope.ts'
 import { texts } from '../../texts.ts'
@@ -46,7 +50,7 @@ interface UserFlagsProps {
 export function UserFlags({ found, onAdd }: UserFlagsProps) {
   const [filter, setFilter] = useState('')
   const rows = rowsOf(found).filter(({ flag }) =>
-    [flag.key, flag.name, flag.description].join(' ').toLowerCase().includes(filter.trim().toLowerCase()),
+    `${flag.key} ${wordsOf(flag)}`.toLowerCase().includes(filter.trim().toLowerCase()),
   )
   const select = () => chooseEnvironment(found.environment)
   const { shown, end } = useGrowing(rows.length)
@@ -97,9 +101,9 @@ export function UserFlags({ found, onAdd }: UserFlagsProps) {
               ) : (
                 reasonOf(flag, found.environment, now)
               ),
-            [found.beforeLabel]: ({ key, before, difference }) =>
-              findMissingAttributes(key, found.before, found.given).length > 0 ? (
-                <span class="quiet">{t.dependsOn(findMissingAttributes(key, found.before, found.given))}</span>
+            [found.beforeLabel]: ({ missing, before, difference }) =>
+              missing.length > 0 && difference === 0 ? (
+                <span class="quiet">{texts.unknown}</span>
               ) : (
                 <span class={difference > 0 ? 'badge warn' : 'quiet'} title={before?.detail}>
                   {before?.variation ?? (before?.code === 'FLAG_NOT_FOUND' ? t.isNew : texts.unknown)}
@@ -154,11 +158,22 @@ function MissingAttributes({ rows, onAdd }: { readonly rows: readonly Row[] } & 
   )
 }
 
-function rowsOf({ now, before, given }: Found): readonly Row[] {
+/** True if every rule and target serves the same variation, so that no attribute can change the result. */
+function isUniform(flag: Flag, environment: string, { variation = '' }: UserResult): boolean {
+  const { targeting } = settingsIn(flag, environment)
+  const targeted = Object.values(targeting.overrides ?? {}).flatMap(Object.values)
+  return (
+    !targeting.prerequisites?.length &&
+    targeted.every((one) => one === variation) &&
+    servesOnly(variation, targeting, clusterNow())
+  )
+}
+
+function rowsOf({ now, before, given, environment }: Found): readonly Row[] {
   const rows = [...now].flatMap(([key, result]) => {
     const flag = flags.value.get(key)
     const then = before.get(key)
-    const missing = findMissingAttributes(key, now, given)
+    const missing = flag && isUniform(flag, environment, result) ? [] : findMissingAttributes(key, now, given)
     return flag ? [{ key, flag, missing, now: result, before: then, difference: differenceOf(flag, result, then) }] : []
   })
   return rows.sort((a, b) => b.difference - a.difference || (a.key < b.key ? -1 : 1))

@@ -154,15 +154,14 @@ function ReleaseDialog({ flag, environment, onClose }: ReleaseProps & { readonly
           onChoose={(text) => setEveryMs(Number(text))}
         />
       </div>
-      <div class="pairs">
-        <TextField label={texts.targeting.bucketBy} placeholder={t.byUser} value={by} onText={setBy} />
-        <SelectField
-          label={t.minUsers}
-          value={minUsers}
-          options={Object.fromEntries([...userCounts, minUsers].map((count) => [count, t.users(count)]))}
-          onChoose={(text) => setMinUsers(Number(text))}
-        />
-      </div>
+      <TextField label={texts.targeting.bucketBy} placeholder={t.byUser} value={by} onText={setBy} />
+      <SelectField
+        label={t.minUsers}
+        value={minUsers}
+        options={Object.fromEntries([...userCounts, minUsers].map((count) => [count, t.users(count)]))}
+        onChoose={(text) => setMinUsers(Number(text))}
+      />
+
       <NotLoaded what="steps" problem={unlessForbidden(problem)} />
       <GuardFields guard={guard} environment={environment} isOptional onChange={setGuard} />
       {previewed && <PatchPreview patches={{ [flag.key]: previewed }} isBrief />}

@@ -25,7 +25,7 @@ export const releaseTexts = {
   variation: 'Variation to release',
   steps: 'Steps (%)',
   noSteps: 'Enter percentages from 0 to 100, such as 0.5, 25, 100.',
-  byUser: 'User key, or one like company',
+  byUser: 'Such as company. Leave empty to split by user',
   every: 'Time between steps',
   minUsers: 'Each step also waits for',
   users: (count: number) => (count === 0 ? 'Nothing else' : `${counted(count, 'user')} with the feature`),

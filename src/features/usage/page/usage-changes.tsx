@@ -53,7 +53,7 @@ function isVisibleHere({ kind, before, after }: AuditEntry): boolean {
   return differences(before, after).some((one) => (one.environment ?? environment.value) === environment.value)
 }
 
-/** `12 Dec 14:02, jonas: Everyone else: 10% on → 20% on` */
+/** `12 Dec 14:02, jonas: Everyone else gets on instead of off` */
 function describe(entry: AuditEntry): string {
   const time = new Date(entry.at)
   return `${dayOf(time)} ${clockTime(time)}, ${entry.actor.name}: ${changeWords(entry)}`
