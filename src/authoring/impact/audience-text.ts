@@ -58,7 +58,7 @@ function phraseOpposite(condition: Condition): Phrase {
     if (opposite) return phraseComparison(condition, opposite)
   }
   const text = join([phraseCondition(condition)], 'and')
-  if ('during' in condition) return { qualifier: text.replace('during', 'outside') }
+  if ('during' in condition) return { qualifier: text.replace('during', 'at times other than') }
   return { qualifier: 'segment' in condition ? `not ${text}` : `who do not match (${text.replace(/^where /, '')})` }
 }
 

@@ -44,13 +44,15 @@ export function* findAudiences(
 
   const table = new Map<Trait, Examples>()
   for (const trait of traits) table.set(trait, yield* select(({ context, atMs }) => trait.matches(context, atMs)))
-  const ids = yield* mapInSteps(examples, identifyOutcomes)
+  const ids = yield* mapInSteps(examples, ({ outcomes }) => identifyOutcomes(outcomes))
+  const widerIds = yield* mapInSteps(examples, ({ widerOutcomes = [] }) => identifyOutcomes(widerOutcomes))
   const alike = new Map<string, Examples>()
-  for (const id of new Set(ids)) alike.set(id, yield* select((_, index) => ids[index] === id))
+  for (const id of new Set(ids)) alike.set(id, yield* select((_, index) => ids[index] === id || widerIds[index] === id))
   const usual = yield* select(({ unusual }) => unusual === undefined)
 
   function findRepresentative(set: Examples): Example | undefined {
-    const index = set.toString(2).length - 1
+    // The lowest bit is the simplest example.
+    const index = (set & -set).toString(2).length - 1
     return (set & ~(alike.get(ids[index] as string) ?? 0n)) === 0n ? examples[index] : undefined
   }
 
@@ -83,14 +85,17 @@ export function* findAudiences(
   return audiences
 }
 
-function identifyOutcomes({ outcomes }: Example): string {
+function identifyOutcomes(outcomes: readonly Outcome[]): string {
   return JSON.stringify(outcomes.map(({ before, after, share }) => [before.variation, after.variation, share]))
 }
 
 /** An unusual context only counts if it shows a new kind of change. Otherwise, most edits would mention a few. */
-function isWorthReporting({ outcomes, unusual }: Example, audiences: readonly Audience[]): boolean {
+function isWorthReporting({ context, outcomes, unusual }: Example, audiences: readonly Audience[]): boolean {
   const changes = outcomes.filter(({ isChange }) => isChange)
   if (unusual === undefined || changes.length === 0) return changes.length > 0
+  // Nearly all users have an ID, but many lack an attribute such as a company.
+  if (context[unusual] === undefined && !['targetingKey', 'sessionId'].includes(unusual))
+    return audiences.every(({ example }) => identifyOutcomes(example.outcomes) !== identifyOutcomes(outcomes))
   const reported = audiences.flatMap(({ example }) => example.outcomes.filter(({ isChange }) => isChange))
   return changes.some(({ before, after }) =>
     reported.every((other) => other.before.variation !== before.variation && other.after.variation !== after.variation),

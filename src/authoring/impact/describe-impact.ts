@@ -112,7 +112,13 @@ function describeEntries(entries: readonly (ImpactChange | ImpactNote)[], time: 
       // "Everyone else" only makes sense below the lines for the others.
       const audience = isRest(own) ? first.audience : first.audience.replace(/^everyone else$/, 'everyone')
       const except = first.except?.filter((one) => !isRest(own) || !hasOwnLine(one))
-      const sentence = describeMoves(audience, own) + describeExceptions({ ...first, except })
+      // Each step is compared with the flag as it is today, so its share includes the earlier steps.
+      const isTotal =
+        at &&
+        first.share < 1 &&
+        changes.some((other) => other.until === at && other.audience === first.audience && other.to === first.to)
+      const moves = describeRemoval(audience, own) ?? `${isTotal ? 'a total of ' : ''}${describeMoves(audience, own)}`
+      const sentence = moves + describeExceptions({ ...first, except }, hasOwnLine)
       return { effect, text: capitalized(`${period && `${period}, `}${sentence}.`) }
     })
   })
@@ -122,10 +128,22 @@ function describeEntries(entries: readonly (ImpactChange | ImpactNote)[], time: 
   ]
 }
 
+/** Returns undefined unless a split audience loses the flag altogether. */
+function describeRemoval(audience: string, changes: Group<AudienceChange>): string | undefined {
+  if (changes.length < 2 || changes[0].result !== describeVariation(null) || changes[0].approximate) return undefined
+  const former = changes.map(({ share, from }) => `${describeShare(share)} ${describeVariation(from)}`)
+  return `${audience} get${pickEnding(audience)} ${describeVariation(null)} instead of ${listed(former)}`
+}
+
+/** Returns the ending of the verb that follows an audience. */
+function pickEnding(audience: string): string {
+  return /^(everyone|user )/.test(audience) ? 's' : ''
+}
+
 /** `25% of users in segment beta gain the feature (making it 50% on)` */
 function describeMoves(audience: string, changes: Group<AudienceChange>): string {
   const [first] = changes
-  if (first.share === 1) return `${audience} ${describeMove(first, /^(everyone|user )/.test(audience) ? 's' : '')}`
+  if (first.share === 1) return `${audience} ${describeMove(first, pickEnding(audience))}`
   const users = { everyone: 'users', 'everyone else': 'other users' }[audience] ?? audience
   const moves = changes.map((change) => {
     const share = change.approximate
@@ -154,14 +172,18 @@ function describeMove({ effect, from, to, value, canceled }: AudienceChange, end
   return `get${ending} ${describeVariation(to)}${former}${details}`
 }
 
-function describeExceptions({ audience, except = [], to, effect, share }: AudienceChange): string {
+function describeExceptions(
+  { audience, except = [], to, effect, share }: AudienceChange,
+  hasOwnLine: (exception: Exception) => boolean,
+): string {
   if (except.length === 0) return ''
   const hasIt = (keeps: string | undefined) => keeps === describeVariation(to)
   if (effect === 'gain' && share === 1 && audience !== 'everyone else' && except.every(({ keeps }) => hasIt(keeps)))
     return ', unless they already have it'
-  const names = except.map((one) =>
-    one.keeps ? `${one.audience} (${hasIt(one.keeps) ? 'already' : 'still'} ${one.keeps})` : one.audience,
-  )
+  const names = except.map((one) => {
+    if (one.keeps) return `${one.audience} (${hasIt(one.keeps) ? 'already' : 'still'} ${one.keeps})`
+    return hasOwnLine(one) ? `${one.audience} (listed separately)` : one.audience
+  })
   const rest = names.splice(exceptionsMax)
   return `, except ${listed(rest.length > 0 ? [...names, counted(rest.length, 'other group')] : names)}`
 }

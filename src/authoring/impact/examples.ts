@@ -23,6 +23,8 @@ export interface Example {
   readonly unusual: string | undefined
   /** More than one if a percentage divides these users. */
   readonly outcomes: readonly Outcome[]
+  /** The outcomes of a wider audience whose percentage also decides for these users. Its description covers them. */
+  readonly widerOutcomes?: readonly Outcome[] | undefined
 }
 
 /** What a share of an example's users gets before and after the change. */
@@ -72,7 +74,8 @@ export function* evaluateExamples(
       context: byRanges.values().next().value?.context ?? {},
       atMs,
       unusual: choices.find(isUnusual)?.dimension.name,
-      outcomes: mergeOutcomes((isOrdinary ? general : byRanges).values()),
+      outcomes: mergeOutcomes(byRanges.values()),
+      widerOutcomes: isOrdinary && general !== byRanges ? mergeOutcomes(general.values()) : undefined,
     })
   }
   return { examples, isComplete: true }

@@ -151,7 +151,7 @@ test('steps that wait for evidence are mentioned', () => {
 test('opening hours are part of an audience', () => {
   const during = { days: ['mon'], from: '09:00', to: '17:00' }
   expect(describeEdit({ fallthrough: on }, { rules: [rule({ not: { during } }, off)] })).toMatchInlineSnapshot(
-    `"Users outside Mon 09:00–17:00 UTC lose the feature."`,
+    `"Users at times other than Mon 09:00–17:00 UTC lose the feature."`,
   )
 })
 
@@ -231,5 +231,37 @@ test('a change that exceeds the budget is checked in production first, and says 
     "user-0 and user-1 in production
       Everyone loses the feature.
     The change is too large to check completely. Users of 40 flags may be affected in other ways."
+  `)
+})
+
+test('a listed user whom an earlier percentage also includes is never divided', () => {
+  const withShare = (share: number) => ({
+    rules: [
+      rule({ bucket: { algorithm: 'unleash', salt: 'odd', below: share * 100 } }),
+      rule(is('targetingKey', 'ann', 'bob', 'cy', 'dee', 'eve')),
+    ],
+  })
+  expect(describeEdit(withShare(20), withShare(50))).toMatchInlineSnapshot(
+    `"30% of users gain the feature (making it 50% on), except users ann, bob, cy, dee and eve (already on)."`,
+  )
+  expect(describeEdit(withShare(20), { enabled: false })).toMatchInlineSnapshot(`
+    "Users ann, bob, cy, dee and eve lose the feature.
+    20% of other users lose the feature (making it off for all of them)."
+  `)
+})
+
+test('a split by company says what happens to users without one', () => {
+  expect(
+    describeEdit({ fallthrough: percent(5) }, { fallthrough: percent(65, { bucketBy: 'company' }) }),
+  ).toMatchInlineSnapshot(`
+    "1.75% of users lose the feature and 61.75% gain the feature (making it 65% on).
+    5% of users where company is not set lose the feature (making it off for all of them)."
+  `)
+})
+
+test('deleting a flag with a percentage takes one sentence', () => {
+  expect(describeWrite({ flags: [flag({ fallthrough: percent(5) })] }, { flags: [] })).toMatchInlineSnapshot(`
+    "f in default
+      Everyone gets the application's default instead of 5% on and 95% off."
   `)
 })

@@ -38,6 +38,8 @@ function checkImpact([old, next]: readonly State[]): boolean {
   for (const { key, example, at, exampleAt = at, from, to, audience, share } of impact.changes) {
     const atMs = exampleAt ? Date.parse(exampleAt) : nowMs
     expect(findMove(key, JSON.parse(JSON.stringify(example)), atMs)).toEqual({ from, to })
+    const user = /^user (\S+)$/.exec(audience)?.[1]
+    if (user !== undefined) expect(String(example.targetingKey), audience).toBe(user.replaceAll('"', ''))
     if (audience !== 'everyone' || !impact.complete) continue
     const moved = population.filter(({ context }, index) => {
       const unlisted = share < 1 && { targetingKey: `user-${index}`, company: `org-${index}` }
