@@ -1,7 +1,7 @@
 import { rolloutOf } from '../../authoring/edits/keep-hashes.ts'
+import { promoteCatchAll } from '../../authoring/edits/promote-catch-all.ts'
 import { createSiblingRollout, findBucket, findRuleIndex } from '../../authoring/edits/rule-percentages.ts'
 import { withSettingsIn } from '../../authoring/edits/with-settings.ts'
-import { isCatchAll } from '../../evaluation/model/catch-all.ts'
 import { defaultEnvironment, settingsIn } from '../../evaluation/model/effective-settings.ts'
 import type { Condition, FlagDefinition, Rule, Serve, Targeting } from '../../evaluation/model/model.ts'
 import { weightsOf } from '../../evaluation/model/served.ts'
@@ -29,14 +29,6 @@ export function applyRollout(
     ? resizeBucket(rules, rule, request)
     : rules.with(index, { ...rule, serve: splitRule(flag, rule, request, nowMs) })
   return withSettingsIn(flag, environment, { rules: edited })
-}
-
-/** Some imports have a catch-all in place of a default rule, to leave contexts without a user ID without a value. */
-function promoteCatchAll(flag: FlagDefinition, environment: string): FlagDefinition {
-  const { rules = [], fallthrough } = settingsIn(flag, environment).targeting
-  const last = rules.at(-1)
-  if (fallthrough || !last || !isCatchAll(last) || 'jsonLogic' in last.serve) return flag
-  return withSettingsIn(flag, environment, { rules: rules.slice(0, -1), fallthrough: last.serve })
 }
 
 /** True if the request sets how many users match the rule, rather than how they are split. */

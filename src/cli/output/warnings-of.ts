@@ -22,7 +22,7 @@ function withCommand(warning: Warning, { key, namespace }: Pick<Partial<Flag>, '
   const scope = `${namespace === 'default' ? '' : ` -n ${namespace}`} -e ${environment}`
   return {
     ...warning,
-    message: `${message} Run flags-mesh set ${key} fallthrough.rollout.algorithm=${algorithm}${scope}`,
+    message: `${message.replace(/\.?$/, '.')} For this flag, run: flags-mesh set ${key} fallthrough.rollout.algorithm=${algorithm}${scope}`,
   }
 }
 

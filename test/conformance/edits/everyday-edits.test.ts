@@ -57,6 +57,18 @@ test('a percentage in a hidden rule names the rule in its way', heavy, async () 
   expect(await edit('rollout f 10 --rule 2')).toContain('Rule 2 in production has no effect, because rule 1')
 })
 
+test.each(vendors)('%s: a release reaches the users outside an imported rule', heavy, async (vendor) => {
+  const { edit, askNode } = await migrate(vendor, { inGermany: 25 })
+  const before = askNode()
+  expect(await edit('release f --steps 30 100 --dry-run')).toContain('leaves the percentage in rule')
+  await edit('release f --steps 30 100 --yes')
+  await edit('release f --next')
+  // In Unleash, users outside a strategy's percentage go on to the next one.
+  expect(askNode()).toEqual(
+    users.map(({ country }, index) => vendor === 'unleash' || country !== 'DE' || before[index]),
+  )
+})
+
 test('rollout --rule takes an ID and a time, and rejects what it cannot do', heavy, async () => {
   const { edit, run, askNode } = await migrate('unleash', { inGermany: 25 })
   await edit("rule add f --id france --if 'country eq FR' --serve on --percentage 10")

@@ -123,6 +123,8 @@ function rolloutText(flag: FlagDefinition, environment = 'default', at?: string)
     coverage !== bucketsCount && `The rollout includes only ${percentText(coverage)} of the ${subjects}.`,
     bucketBy !== 'targetingKey' &&
       coverage > 0 &&
+      // Each vendor has its own rule for these users.
+      (rollout?.algorithm ?? 'flags') === 'flags' &&
       `Users without ${[bucketBy].flat().join(' or ')} get the variation ${keyless?.variation}.`,
   ]
   return printable(sentences.filter(Boolean).join(' '))

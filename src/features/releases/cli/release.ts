@@ -194,8 +194,11 @@ async function describePlan(session: Session, place: RolloutPlace, patch: object
         readonly impact?: Impact
       }
     | undefined
-  for (const { code, message } of report?.warnings ?? [])
+  for (const { code, message } of report?.warnings ?? []) {
     if (code === 'SWITCH_OFF_ENDED') session.warn(`with this plan, ${flag.key} ${message}`)
+    if (code === 'RULE_HIDDEN' || code === 'ROLLOUT_IN_RULE') session.warn(`this release ${message}`)
+    if (code === 'SDK_UNSUPPORTED') session.warn(message)
+  }
   const after = report?.changes?.[0]?.after ?? expected ?? flag
   const others = environmentsAffected(flag, after, await environmentNames(session))
   const names = new Set([environment, ...others.filter((name) => isOnIn(after, name))])
