@@ -133,3 +133,6 @@ export const namespaceOrWildcard = z
   .union([key, z.literal(allNamespaces)])
   .optional()
   .describe('* for all. Default: what all namespaces share, or else default')
+
+/** The query parameter that makes a segment route act on an override. */
+export const overrideFields = { environment: key.optional().describe("Use this environment's override of the segment") }

@@ -44,9 +44,14 @@ export const flag = z
 const flagDefinition = flag.omit({ ...ofResponse, environment: true })
 
 export const segment = z
-  .object({ ...segmentDocumentSchema.shape, namespace: z.string(), ...known })
+  .object({
+    ...segmentDocumentSchema.shape,
+    namespace: z.string(),
+    override: z.string().optional().describe('Only with `environment`: set to it if this is its override'),
+    ...known,
+  })
   .meta({ id: 'Segment' })
-const segmentDefinition = segment.omit(ofResponse)
+const segmentDefinition = segment.omit({ ...ofResponse, override: true })
 
 const nextCursor = z.string().optional()
 export const flags = z.object({

@@ -1,5 +1,6 @@
 import type { Condition, Rule, Serve, TimeWindow } from '../../evaluation/model/model.ts'
 import { bucketsCount } from '../../evaluation/model/names.ts'
+import { toSharedKey } from '../../evaluation/model/override-keys.ts'
 import { weightsOf } from '../../evaluation/model/served.ts'
 import type { TimeText } from './definition-text.ts'
 import { bucketingText, restText, serveLines } from './definition-text.ts'
@@ -73,7 +74,8 @@ export function describeCondition(condition: Condition, style: SentenceStyle, fo
     return [...words('one of'), describeName('name', condition.some, style), ...inner(condition.if, before.if)]
   if ('every' in condition)
     return [...words('every one of'), describeName('name', condition.every, style), ...inner(condition.if, before.if)]
-  if ('segment' in condition) return [...words('in segment'), describeName('value', condition.segment, style)]
+  if ('segment' in condition)
+    return [...words('in segment'), describeName('value', toSharedKey(condition.segment), style)]
   if ('flag' in condition) {
     const variations = condition.variations.map((name) => [describeName('value', name, style)])
     return [...words('flag'), describeValue(condition.flag, style), ...words('serves'), ...separate(variations, 'or')]

@@ -2,6 +2,7 @@ import { allNamespaces } from '../../base/register-keys.ts'
 import { firstNames } from '../../base/text/list-text.ts'
 import { defaultEnvironment } from '../../evaluation/model/effective-settings.ts'
 import type { FlagDefinition } from '../../evaluation/model/model.ts'
+import { toSharedKey } from '../../evaluation/model/override-keys.ts'
 import { type LoggedStop, loggedStopTexts } from '../../evaluation/model/stop.ts'
 import type { TimeText } from './definition-text.ts'
 import { describeSettings } from './settings-text.ts'
@@ -59,12 +60,7 @@ export function proposalVerb(entry: LoggedChange): string {
 /** Names the flags and segments that a proposal changes: `pay and 2 more`. Undefined if the entry lacks them. */
 export function proposedKeys({ before, after }: LoggedChange): string | undefined {
   const { changes = [] } = (after ?? before ?? {}) as LoggedProposal
-  return (
-    firstNames(
-      changes.map(({ key }) => key),
-      1,
-    ) || undefined
-  )
+  return firstNames([...new Set(changes.map(({ key }) => toSharedKey(key)))], 1) || undefined
 }
 
 /** Returns the environment of an entry about its approvals, its freeze or its existence. Undefined for others. */

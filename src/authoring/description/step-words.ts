@@ -1,5 +1,6 @@
 import type { Step } from '../../evaluation/compile/explain/trace.ts'
 import type { Condition } from '../../evaluation/model/model.ts'
+import { toSharedKey } from '../../evaluation/model/override-keys.ts'
 import { toPercent } from '../../evaluation/model/values/percentage.ts'
 import { describeCondition, describeOperator, joinPieces, subjectName } from './describe-rule.ts'
 import { pathLabel } from './part-labels.ts'
@@ -38,7 +39,7 @@ export function stepWords(step: Step): string {
  */
 export function stepPlace({ at }: Step, all: readonly Step[]): string {
   const segment = /^segment:(.*?)\.(?:if|included|excluded)/.exec(at)?.[1]
-  if (segment !== undefined) return `Segment ${segment}`
+  if (segment !== undefined) return `Segment ${toSharedKey(segment)}`
   const label = pathLabel(at)
   const isAlone = label === pathLabel('fallthrough') && !all.some(({ kind }) => kind === 'rule' || kind === 'override')
   return isAlone ? 'Everyone' : label

@@ -1,15 +1,11 @@
+import { isObject } from '../../base/is-object.ts'
 import { settingsIn } from '../../evaluation/model/effective-settings.ts'
 import type { FlagDefinition } from '../../evaluation/model/model.ts'
 import { sameJson } from '../../evaluation/model/values/same-json.ts'
+import { pickVariationsInEffect } from './variations-in-effect.ts'
 
 /** Properties that all environments share and that affect evaluations. */
-const shared = [
-  'type',
-  'variations',
-  'metadata',
-  'availableTo',
-  'experiment',
-] as const satisfies readonly (keyof FlagDefinition)[]
+const shared = ['type', 'metadata', 'availableTo', 'experiment'] as const satisfies readonly (keyof FlagDefinition)[]
 
 /**
  * Returns the environments, of those in `known`, in which a change has an effect. Environments without settings of
@@ -21,7 +17,18 @@ export function environmentsAffected(
   known: readonly string[],
 ): readonly string[] {
   if (shared.some((name) => !sameJson(before[name], after[name]))) return known
-  return known.filter((name) => !sameJson(inForce(before, name), inForce(after, name)))
+  return known.filter(
+    (name) => !sameJson(inForce(before, name), inForce(after, name)) || changesVariations(before, after, name),
+  )
+}
+
+function changesVariations(before: FlagDefinition, after: FlagDefinition, environment: string): boolean {
+  if (sameJson(before.variations, after.variations)) return false
+  // A draft from the JSON editor can lack its variations.
+  return (
+    !isObject(after.variations) ||
+    !sameJson(pickVariationsInEffect(before, environment), pickVariationsInEffect(after, environment))
+  )
 }
 
 function inForce(flag: FlagDefinition, environment: string): object {

@@ -4,8 +4,9 @@ import type { EnvironmentSettings, FlagDefinition, Targeting } from '../../evalu
 import { sameJson } from '../../evaluation/model/values/same-json.ts'
 import { keepHashes } from './keep-hashes.ts'
 import { withPart } from './merge-edits.ts'
+import { unlinkOverrides } from './repoint-segments.ts'
 
-/** Returns the flag with all settings of one environment copied to the other. */
+/** Returns the flag with all settings of one environment copied to the other. Each keeps its segment overrides. */
 export function withSettings<T extends FlagDefinition>(flag: T, from: string, to: string): T {
   const source = settingsIn(flag, from)
   const target = settingsIn(flag, to)
@@ -13,8 +14,8 @@ export function withSettings<T extends FlagDefinition>(flag: T, from: string, to
   // An environment with its own switch does not inherit the schedule of `default`, and an empty one is invalid.
   const isSwitchSame = enabled === target.enabled && sameJson(switchSchedule, target.switchSchedule)
   const switches = { enabled, switchSchedule: switchSchedule.length > 0 ? switchSchedule : undefined }
-  const held = targetingOf(target) as Readonly<Record<string, unknown>>
-  const targeting = Object.entries(keepHashes(targetingOf(source), target.targeting)).filter(
+  const held = unlinkOverrides(targetingOf(target)) as Readonly<Record<string, unknown>>
+  const targeting = Object.entries(keepHashes(unlinkOverrides(targetingOf(source)), target.targeting)).filter(
     ([name, value]) => !sameJson(value, held[name]),
   )
   const prefix = to === 'default' ? '' : `environments.${to}.`

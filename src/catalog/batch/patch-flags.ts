@@ -2,13 +2,15 @@ import { copied } from '../../authoring/edits/copy-settings.ts'
 import type { Warning } from '../../authoring/warnings/warning.ts'
 import { FlagsError } from '../../base/errors.ts'
 import type { Steps, YieldEvery } from '../../base/pauses/steps.ts'
-import { defaultEnvironment, patchIn } from '../../evaluation/model/effective-settings.ts'
+import { defaultEnvironment, patchIn, settingsIn } from '../../evaluation/model/effective-settings.ts'
 import { renamedTo } from '../../evaluation/model/former-key.ts'
 import type { FlagDefinition } from '../../evaluation/model/model.ts'
+import { flagReferences } from '../../evaluation/model/references.ts'
 import type { Ruleset } from '../../evaluation/ruleset/ruleset.ts'
 import { placed } from '../model/broken-dependents.ts'
 import { environmentPatch } from '../model/environment-writes.ts'
-import type { Revision } from '../model/resource-change.ts'
+import type { ResourceChange, Revision } from '../model/resource-change.ts'
+import { parseForkKey } from '../overrides/fork-keys.ts'
 import { namedByPatch, namedByRequest, removesVariation, resolveEnvironment } from '../writes/declared-environments.ts'
 import { type FlagStore, followRename } from '../writes/flag-store.ts'
 import { type IntentOf, intentOfPatch } from '../writes/stops/intent.ts'
@@ -68,6 +70,8 @@ export async function patchFlags(
     return { kind: 'flag', namespace, key, revise }
   })
   const written = await applyBatch(revisions, { ...options, intentOf, change: 'updated' })
+  if (from !== undefined)
+    warnings.push(...written.changes.flatMap((change) => warnOfCopiedForks(change, from, environment)))
   return { ...written, value: { ...written.value, warnings: [...warnings, ...(written.value.warnings ?? [])] } }
 }
 
@@ -112,6 +116,30 @@ function planCopy(ruleset: Ruleset, scope: Scope, selected: Patches, from: strin
     intentOf: () => ({ named }),
     copy: (flag) => copied(flag, from, to, isNew),
   }
+}
+
+/** Unlike an override, a fork goes along with the rules, so the target gets the source's members. */
+function warnOfCopiedForks(
+  { key, before, after }: ResourceChange,
+  from: string,
+  to = defaultEnvironment,
+): readonly Warning[] {
+  const listSegments = (flag: object | null) =>
+    flagReferences(settingsIn(flag as FlagDefinition, to).targeting).segments
+  const [former, next] = [listSegments(before), listSegments(after)]
+  const replacedForks = [...former.keys()].filter((name) => !next.has(name)).map((name) => parseForkKey(name, to))
+  const foreign = [...next.keys()].filter(
+    (name) => !former.has(name) && (parseForkKey(name, from) || replacedForks.includes(name)),
+  )
+  return placed(
+    'flags',
+    key,
+    foreign.map((name): Warning => {
+      const replaced = [...former.keys()].find((one) => parseForkKey(one, to) === name)
+      const message = `points ${to} to the segment ${name}${replaced ? ` instead of ${replaced}` : ''}, so it gets the members that were imported for ${from}`
+      return { code: 'SEGMENT_OF_OTHER_ENVIRONMENT', path: '', message }
+    }),
+  )
 }
 
 function rejection(code: 'MALFORMED' | 'INVALID', path: string, message: string): FlagsError {

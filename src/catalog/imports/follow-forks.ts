@@ -3,8 +3,9 @@ import { settingsIn } from '../../evaluation/model/effective-settings.ts'
 import type { FlagDefinition, SegmentDefinition } from '../../evaluation/model/model.ts'
 import { flagReferences } from '../../evaluation/model/references.ts'
 import type { Sections } from '../batch/document-sections.ts'
+import { parseForkKey } from '../overrides/fork-keys.ts'
 import type { Sources } from './flag-merge.ts'
-import { parseForkKey, withSegmentKeys } from './fork-segments.ts'
+import { withSegmentKeys } from './fork-segments.ts'
 import type { ImportCatalog } from './types.ts'
 
 /**

@@ -45,10 +45,12 @@ export async function changeUsers(
       if (hasParts || !isCausedByParts(error)) throw error
     }
   }
-  const next = ({ included = [], ...rest }: Segment) => {
-    return { ...rest, included: [...new Set([...included, ...change.add]).difference(new Set(change.remove))] }
-  }
+  const next = (segment: Segment) => withChangedUsers(segment, change)
   return { ...(await deps.segments.revise(namespace, key, next, options)), isWhole: true }
+}
+
+export function withChangedUsers({ included = [], ...rest }: Segment, change: UsersChange): Segment {
+  return { ...rest, included: [...new Set([...included, ...change.add]).difference(new Set(change.remove))] }
 }
 
 async function changeParts(

@@ -1,7 +1,10 @@
+import { unlinkOverrides } from '../../authoring/edits/repoint-segments.ts'
 import { findRelease, isSamePlan } from '../../authoring/releases/plan.ts'
 import { releaseState } from '../../authoring/releases/states.ts'
+import { pickTargeting, settingsIn } from '../../evaluation/model/effective-settings.ts'
 import type { FlagDefinition } from '../../evaluation/model/model.ts'
 import { rolloutIn } from '../../evaluation/model/served.ts'
+import { sameJson } from '../../evaluation/model/values/same-json.ts'
 import type { Lineage } from '../../evaluation/ruleset/envelope.ts'
 import type { Authorship } from '../../evaluation/ruleset/registers.ts'
 import type { Ruleset } from '../../evaluation/ruleset/ruleset.ts'
@@ -29,5 +32,11 @@ export function traceLineage(
     (state === 'running' || state === 'suspended') &&
     releaseState(after, environment, nowMs) !== 'paused' &&
     isSamePlan(findRelease(rolloutIn(before, environment)), findRelease(rolloutIn(after, environment)))
-  return { follows: authorship.isAutomatic ? follows : undefined, began: continues ? began : undefined }
+  const [former, next] = [before, after].map((flag) =>
+    unlinkOverrides(pickTargeting(settingsIn(flag, environment).targeting)),
+  )
+  const isRelinked =
+    sameJson(former, next) &&
+    !sameJson(settingsIn(before, environment).targeting.rules, settingsIn(after, environment).targeting.rules)
+  return { follows: authorship.isAutomatic ? follows : undefined, began: continues || isRelinked ? began : undefined }
 }

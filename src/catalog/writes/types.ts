@@ -14,6 +14,8 @@ export interface Written<T> {
   readonly environment?: string | undefined
   /** The resource as this write stored it. For a deletion, only the version. */
   readonly value: T
+  /** What the caller sees instead of `value`, such as an override under its shared key. */
+  readonly shown?: T
   readonly created: boolean
   /** A long segment has one for each part that changes. */
   readonly changes: readonly ResourceChange[]

@@ -3,14 +3,16 @@ import type { Now } from '../../base/clock.ts'
 import { FlagsError, type InputIssue } from '../../base/errors.ts'
 import { issuesListedMax, usersToldMax } from '../../base/limits.ts'
 import type { Steps } from '../../base/pauses/steps.ts'
-import { runAtOnce } from '../../base/pauses/steps.ts'
+import { mapInSteps, runAtOnce } from '../../base/pauses/steps.ts'
 import type { RegisterChange } from '../../base/register.ts'
 import type { Permissions } from '../audit-log/permissions.ts'
 import { placed } from '../model/broken-dependents.ts'
 import type { RequiredApproval, ResourceChange } from '../model/resource-change.ts'
+import { SegmentLinker } from '../overrides/segment-linker.ts'
 import { checks } from './checks.ts'
 import { type Definitions, type Finding, type PendingWrite, resourceId, untouched, within } from './pending-write.ts'
 import type { WritePolicies } from './policies.ts'
+import type { IntentOf } from './stops/intent.ts'
 import type { WriteOptions } from './write-options.ts'
 
 export interface WriteCheckerDeps {
@@ -34,7 +36,10 @@ export interface Admitted {
 
 /** Changes that have passed the checks. */
 export interface Accepted {
-  /** In the order of the request. A change that no check has adjusted is the same object. */
+  /**
+   * In the order of the request, followed by the dependents of added and removed overrides. A change that needed no
+   * adjustment is the same object.
+   */
   readonly changes: readonly ResourceChange[]
   readonly warnings: readonly Warning[]
 }
@@ -56,7 +61,7 @@ export interface Preview<D> extends Forecast {
 /**
  * Runs the list in `checks.ts` for all kinds of writes. Each write takes the same steps:
  * 1. The caller parses the definitions, and checks versions and rights, because faults reveal other flags.
- * 2. The checks reject or adjust the changes.
+ * 2. Segment references are linked to overrides, and the checks reject or adjust the changes.
  * 3. Environment policies and the quota admit the adjusted changes. A dry run reports them instead.
  */
 export class WriteChecker {
@@ -67,11 +72,11 @@ export class WriteChecker {
   }
 
   /** Checks a single write without a pause, and admits it unless it is a dry run. Throws INVALID and the errors of policies. */
-  checkWrite(change: ResourceChange, options: WriteOptions): Admitted {
-    const findings = this.#findingsOfOne(change, options, this.#deps.ruleset)
+  checkWrite(requested: ResourceChange, options: WriteOptions): Admitted {
+    const { change, findings, linker } = this.#checkOne(requested, options, this.#deps.ruleset)
     const rejected = findings.filter(({ faults }) => faults.length > 0)
     if (rejected.length > 0) throw errorOfOne(change, rejected)
-    const accepted = adjusted(change, findings)
+    const accepted = adjusted(change, findings, linker)
     return {
       change: accepted,
       warnings: collectWarnings(findings),
@@ -81,19 +86,19 @@ export class WriteChecker {
 
   /** Returns everything that `checkWrite` and the quota would object to, limited to what the caller may see. */
   preview<D>(
-    change: ResourceChange,
+    requested: ResourceChange,
     registersOf: (after: D) => readonly RegisterChange[],
     options: WriteOptions,
   ): Preview<D> {
     const { permissions } = options
-    const findings = this.#findingsOfOne(change, options, seenBy(permissions, this.#deps.ruleset))
+    const { change, findings, linker } = this.#checkOne(requested, options, seenBy(permissions, this.#deps.ruleset))
     const accepted = findings.filter(({ faults }) => faults.length === 0)
-    const result = adjusted(change, accepted)
+    const result = adjusted(change, accepted, linker)
     const after = result.after as D
     const { warnings, approvals } = runAtOnce(this.forecast([result], registersOf(after), options))
     const isSeen = ({ path }: InputIssue) => permissions.seesPath(path)
     return {
-      adjusted: result === change ? undefined : after,
+      adjusted: result === requested ? undefined : after,
       faults: findings.flatMap(({ faults }) => faults).filter(isSeen),
       warnings: [...collectWarnings(accepted), ...warnings].filter(isSeen),
       approvals,
@@ -101,8 +106,8 @@ export class WriteChecker {
   }
 
   /** Checks the changes of a batch or an import as a whole. Throws INVALID. */
-  *checkBatch(changes: readonly ResourceChange[], options: WriteOptions): Steps<Accepted> {
-    const findings = yield* this.#findingsOfAll(changes, options)
+  *checkBatch(requested: readonly ResourceChange[], options: WriteOptions): Steps<Accepted> {
+    const { changes, findings, linker } = yield* this.#checkAll(requested, options)
     const rejected = findings.filter(rejectsBatch)
     rejectBatch(rejected.flatMap(batchIssues))
     const error = rejected[0]?.error
@@ -110,7 +115,7 @@ export class WriteChecker {
     if (error && options.kind !== 'preview') throw error
     const byChange = Map.groupBy(findings, ({ change }) => change)
     return {
-      changes: changes.map((change) => adjusted(change, byChange.get(change) ?? [])),
+      changes: changes.map((change) => adjusted(change, byChange.get(change) ?? [], linker)),
       warnings: findings.flatMap(({ change, faults, warning }) =>
         placed(`${change.kind}s`, change.key, warning ? [warning] : faults.map(rejectionWarning)),
       ),
@@ -122,11 +127,16 @@ export class WriteChecker {
    * Everything stored in the `replaced` namespaces counts as deleted.
    */
   *rejected(
-    changes: readonly ResourceChange[],
+    requested: readonly ResourceChange[],
     options: WriteOptions,
     replaced: ReadonlySet<string>,
   ): Steps<readonly Finding[]> {
-    return (yield* this.#findingsOfAll(changes, options, outside(this.#deps.ruleset, replaced))).filter(rejectsBatch)
+    const { changes, findings } = yield* this.#checkAll(requested, options, outside(this.#deps.ruleset, replaced))
+    const origins = new Map(requested.map((change, index) => [changes[index], change]))
+    return findings.filter(rejectsBatch).flatMap((finding) => {
+      const change = origins.get(finding.change)
+      return change ? { ...finding, change } : []
+    })
   }
 
   /** Applies the environment policies to the result of `checkBatch`, and returns the options for the write. */
@@ -148,7 +158,9 @@ export class WriteChecker {
     }
   }
 
-  #findingsOfOne(change: ResourceChange, options: WriteOptions, stored: Definitions): readonly Finding[] {
+  #checkOne(requested: ResourceChange, options: WriteOptions, stored: Definitions) {
+    const linker = new SegmentLinker(stored, [requested])
+    const change = linker.link(requested)
     const { policies, stops, log, now } = this.#deps
     const write: PendingWrite = {
       changes: [change],
@@ -164,19 +176,21 @@ export class WriteChecker {
     }
     const findings: Finding[] = []
     for (const check of checks) for (const finding of check(write)) if (finding) findings.push(finding)
-    return findings
+    return { change, findings, linker }
   }
 
-  *#findingsOfAll(
-    changes: readonly ResourceChange[],
-    options: WriteOptions,
-    staying: Definitions = this.#deps.ruleset,
-  ) {
+  *#checkAll(requested: readonly ResourceChange[], options: WriteOptions, staying: Definitions = this.#deps.ruleset) {
     const { ruleset: stored, policies, stops, log, now } = this.#deps
+    const linker = new SegmentLinker(staying, requested)
+    const dependents = yield* linker.linkDependents()
+    const changes = [...(yield* mapInSteps(requested, (change) => linker.link(change))), ...dependents]
+    const dependentIds = new Set(dependents.map(resourceId))
+    const intentOf: IntentOf = (flag) =>
+      dependentIds.has(resourceId({ ...flag, kind: 'flag' })) ? { named: 'override' } : options.intentOf?.(flag)
     const others = untouched(staying, new Set(changes.map(resourceId)))
     const write: PendingWrite = {
       changes,
-      options,
+      options: dependents.length > 0 ? { ...options, intentOf } : options,
       isSingle: false,
       stored,
       others,
@@ -195,7 +209,7 @@ export class WriteChecker {
         yield
       }
     }
-    return findings
+    return { changes, findings, linker }
   }
 }
 
@@ -230,10 +244,11 @@ function errorOfOne({ kind, key, after }: ResourceChange, rejected: readonly Fin
   return new FlagsError('INVALID', message, { faults: faults.slice(0, usersToldMax) })
 }
 
-function adjusted(change: ResourceChange, findings: readonly Finding[]): ResourceChange {
+function adjusted(change: ResourceChange, findings: readonly Finding[], linker: SegmentLinker): ResourceChange {
   let { after } = change
   for (const { adjust } of findings) if (adjust && after) after = adjust(after)
-  return after === change.after ? change : { ...change, after }
+  // A check can bring back stored settings, along with their former links.
+  return after === change.after ? change : linker.link({ ...change, after })
 }
 
 function collectWarnings(findings: readonly Finding[]): readonly Warning[] {

@@ -6,6 +6,7 @@ import { UsageError } from '../../config/option-parser.ts'
 import { decisiveSteps } from '../../evaluation/compile/explain/decisive-steps.ts'
 import type { Step } from '../../evaluation/compile/explain/trace.ts'
 import { defaultEnvironment } from '../../evaluation/model/effective-settings.ts'
+import { toSharedKey } from '../../evaluation/model/override-keys.ts'
 import { parseDigits } from '../../evaluation/model/values/whole-numbers.ts'
 import type { ApiResponse } from '../../schemas/responses.ts'
 import { CommandError } from '../command-error.ts'
@@ -182,7 +183,7 @@ const kindWords: Partial<Record<Step['kind'], (step: Step) => string>> = {
   all: () => 'all of these conditions',
   any: () => 'any of these conditions',
   not: () => 'the opposite of this condition',
-  segment: ({ subject }) => `in segment ${subject}`,
+  segment: ({ subject }) => `in segment ${toSharedKey(subject ?? '')}`,
   listed: (step) => `${stepWords(step)} is ${step.at.endsWith('excluded') ? 'excluded' : 'included'}`,
 }
 

@@ -45,6 +45,11 @@ export function flagPath(flag: string): string {
   throw new ApiRejection({ status: 404, code: 'FLAG_NOT_FOUND', detail: `There is no flag "${flag}".` })
 }
 
+export function segmentPath(segment: string): string {
+  if (!/^\.{0,2}$/.test(segment)) return `/segments/${encodeURIComponent(segment)}`
+  throw new ApiRejection({ status: 404, code: 'NOT_FOUND', detail: `There is no segment "${segment}".` })
+}
+
 /** Returns the environment that a node answers for: the named one, or else the only one of the key. */
 export async function findEnvironment(
   api: AgentApi,

@@ -13,7 +13,9 @@ import { requestWithImpact } from './request-with-impact.ts'
 
 /** A prepared request, which the node receives only after the user has seen it. */
 export interface PlannedWrite {
-  /** Key of the flag. The user enters it to confirm. */
+  /** Absent for a flag. */
+  readonly kind?: 'segment'
+  /** Key of the flag or segment. The user enters it to confirm. */
   readonly flag: string
   /** The effect, such as `Change new-checkout in staging`. */
   readonly effect: string
@@ -68,7 +70,9 @@ export async function ask(planned: PlannedWrite, state: string, api: AgentApi): 
     `Enter ${flag} to confirm.`,
   ]
   const message = lines.map(printable).join('\n')
-  const requestedSchema = z.object({ flag: z.string().meta({ title: 'Flag key' }) })
+  const requestedSchema = z.object({
+    flag: z.string().meta({ title: planned.kind === 'segment' ? 'Segment key' : 'Flag key' }),
+  })
   return inputRequired({
     inputRequests: { [question]: inputRequired.elicit({ message, requestedSchema }) },
     requestState: state,
@@ -82,19 +86,17 @@ interface Warning {
 
 /** Validates a change without storing it. Throws ApiRejection, so that users see only valid changes. */
 export async function previewWrite(
-  { flag, request }: PlannedWrite,
+  { kind, flag, request }: PlannedWrite,
   api: AgentApi,
 ): Promise<{ readonly impact: readonly string[]; readonly warnings: readonly Warning[] }> {
   const { method, body, query = {} } = request
   const { namespace, environment } = query
   const draft = method === 'PATCH' ? { key: flag, patch: patchIn(environment, body) } : { flag: body }
-  const path = '/whatif'
-  const answer = await requestWithImpact(api, {
-    method: 'POST',
-    path,
-    query: { namespace },
-    body: { ...draft, contexts: [] },
-  })
+  const preview: AgentRequest =
+    kind === 'segment'
+      ? { ...request, query: { ...query, dryRun: 'true' } }
+      : { method: 'POST', path: '/whatif', query: { namespace }, body: { ...draft, contexts: [] } }
+  const answer = await requestWithImpact(api, preview)
   return { impact: answer.impact ?? [], warnings: (answer.warnings ?? []) as readonly Warning[] }
 }
 

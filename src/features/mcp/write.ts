@@ -13,7 +13,7 @@ import { kindOfPatches } from '../../authoring/edits/switch-patches.ts'
 import { clusterNow } from '../../base/cluster-clock.ts'
 import { reasonCharactersMax } from '../../base/limits.ts'
 import type { Flag } from '../../evaluation/model/model.ts'
-import { type AgentApi, ApiRejection } from './api.ts'
+import { type AgentApi, ApiRejection, flagPath, segmentPath } from './api.ts'
 import {
   ask,
   isAnswered,
@@ -102,18 +102,19 @@ function signedBy(client: string | undefined, planned: PlannedWrite): PlannedWri
 }
 
 /** Returns the URL of the page where the user can make the change. */
-function pageOf({ flag, request: { method, query = {} } }: PlannedWrite, { url }: AgentApi): string {
+function pageOf({ kind, flag, request: { method, query = {} } }: PlannedWrite, { url }: AgentApi): string {
   const { namespace = 'default', environment = 'default' } = query
-  const path = method === 'POST' ? '' : `/${encodeURIComponent(flag)}`
-  return `${url}/ui/flags${path}?${new URLSearchParams({ namespace, env: environment })}`
+  const path = kind === 'segment' ? segmentPath(flag) : method === 'POST' ? '/flags' : flagPath(flag)
+  return `${url}/ui${path}?${new URLSearchParams({ namespace, env: environment })}`
 }
 
 /** Sends a change to the node, and returns its effect. Proposes it if other people must approve it. */
-async function written({ request, override }: PlannedWrite, api: AgentApi): Promise<CallToolResult> {
+async function written({ kind, effect, request, override }: PlannedWrite, api: AgentApi): Promise<CallToolResult> {
   try {
     const isSwitchOff = request.method === 'PATCH' && kindOfPatches([request.body]) === 'switch-off'
     const response = await (isSwitchOff ? api.request(request) : requestWithImpact(api, request))
     const { impact, warning, warnings } = response
+    if (kind === 'segment') return succeeded({ done: effect, impact, warning, warnings })
     const flag = response as unknown as Flag
     const { key, version, fallthrough } = flag
     const { environment } = request.query ?? {}

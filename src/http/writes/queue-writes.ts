@@ -4,6 +4,7 @@ import type { Catalog } from '../../catalog/ports.ts'
 import type { Arrival } from '../../catalog/writes/arrivals.ts'
 import type { WriteApproval, WriteRequest } from '../../catalog/writes/write-options.ts'
 import type { WriteWork } from '../../catalog/writes/write-queue.ts'
+import { parseOverrideKey } from '../../evaluation/model/override-keys.ts'
 import { actorOf, requireRole } from '../access/guard.ts'
 import { addWarning } from '../add-warning.ts'
 import { noteFeature } from '../earlier-members.ts'
@@ -83,6 +84,8 @@ export function queueWrites(app: App, deps: Pick<AppDeps, 'catalog' | 'node' | '
         const approval = approvalOf(request, (request.query as Query).emergency, options.reason)
         const result = await work({ ...options, permissions: request.permissions, approval })
         noteChanges(request, options.slot.changes)
+        if (options.slot.changes.some(({ kind, key, after }) => kind === 'segment' && after && parseOverrideKey(key)))
+          noteFeature(request, 'overrides')
         return result
       },
     )

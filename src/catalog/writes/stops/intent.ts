@@ -30,6 +30,7 @@ export type NamedInstead =
   | 'earlier-version' // An undo or a rollback.
   | 'proposal' // Its environments were checked when it was proposed.
   | 'new-key' // A rename.
+  | 'override' // Its creation or deletion, which repoints the rules of its environment.
   | 'user' // The removal of a user.
   | 'whole-environment' // Its creation or deletion.
 

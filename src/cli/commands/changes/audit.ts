@@ -3,6 +3,7 @@ import { changeVerb, environmentOfEntry } from '../../../authoring/description/e
 import { environmentsAffected } from '../../../authoring/edits/affected.ts'
 import { UsageError } from '../../../config/option-parser.ts'
 import type { FlagDefinition } from '../../../evaluation/model/model.ts'
+import { parseOverrideKey } from '../../../evaluation/model/override-keys.ts'
 import { stepsMs } from '../../../evaluation/model/served.ts'
 import type { ApiResponse } from '../../../schemas/responses.ts'
 import type { ApiClient } from '../../connection/api-client.ts'
@@ -86,7 +87,7 @@ export function addAuditCommands(program: Command, start: Start): void {
 /** Returns whether a change can alter what users get in an environment, or the rules for changing it. */
 function affects(entry: Entry, environment: string): boolean {
   const { kind, before, after, stops = [] } = entry
-  if (kind === 'segment') return true
+  if (kind === 'segment') return (parseOverrideKey(entry.key)?.environment ?? environment) === environment
   if (kind !== 'flag') return environmentOfEntry(entry) === environment
   if (!before || !after || stops.some((stop) => stop.environment === environment)) return true
   const [was, is] = [before, after] as unknown as [FlagDefinition, FlagDefinition]

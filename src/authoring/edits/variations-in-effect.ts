@@ -1,0 +1,39 @@
+import { clusterNow } from '../../base/cluster-clock.ts'
+import { settingsIn } from '../../evaluation/model/effective-settings.ts'
+import { pickProperties } from '../../evaluation/model/flag-properties.ts'
+import { isCompared } from '../../evaluation/model/is-compared.ts'
+import type { FlagDefinition, Rollout } from '../../evaluation/model/model.ts'
+import { pendingSteps } from '../../evaluation/model/pending-steps.ts'
+import { findServable, rolloutIn, weightsOf } from '../../evaluation/model/served.ts'
+/** Returns what an environment can notice of a flag's variations, now or after the flag is turned on. */
+export function pickVariationsInEffect(flag: FlagDefinition, environment: string): object {
+  const values = pickProperties(flag.variations, listServable(flag, environment))
+  // Experiments, guards and bandits start counting again whenever the list of names changes.
+  return collectsEvidence(flag, environment) ? { values, names: Object.keys(flag.variations) } : { values }
+}
+
+/** Returns the variations that someone can get in an environment. */
+export function listServable(flag: FlagDefinition, environment: string): readonly string[] {
+  return findServable(Object.keys(flag.variations), settingsIn(flag, environment).targeting)
+}
+
+/** All environments share an experiment, but it only counts users whom a percentage assigns. */
+export function hasExperiment(flag: FlagDefinition, environment: string): boolean {
+  return flag.experiment !== undefined && listRollouts(flag, environment).length > 0
+}
+
+function collectsEvidence(flag: FlagDefinition, environment: string): boolean {
+  if (hasExperiment(flag, environment)) return true
+  const rollout = rolloutIn(flag, environment)
+  if (!rollout || !isCompared(rollout, undefined)) return false
+  const nowMs = clusterNow()
+  const isSplit = weightsOf({ rollout }, nowMs).filter(({ weight }) => weight > 0).length > 1
+  return isSplit || rollout.bandit !== undefined || pendingSteps(rollout, nowMs).length > 0
+}
+
+function listRollouts(flag: FlagDefinition, environment: string): readonly Rollout[] {
+  const { fallthrough, rules = [] } = settingsIn(flag, environment).targeting
+  return [fallthrough, ...rules.map(({ serve }) => serve)].flatMap((serve) =>
+    serve && 'rollout' in serve ? serve.rollout : [],
+  )
+}
