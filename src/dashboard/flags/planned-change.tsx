@@ -1,4 +1,5 @@
 import type { ComponentChildren } from 'preact'
+import { describeSegmentKey } from '../../evaluation/model/override-keys.ts'
 import { differences } from '../changes/lines.ts'
 import { texts } from '../texts.ts'
 import { DifferenceList } from './difference-list.tsx'
@@ -26,7 +27,7 @@ export function PlannedChange({
       <p>
         {kind === 'segment' && texts.entry.kinds.segment}{' '}
         <b class="key" dir="auto">
-          {key}
+          {kind === 'segment' ? describeSegmentKey(key) : key}
         </b>{' '}
         <span class={change === 'deleted' ? 'badge bad' : 'badge'}>{texts.import.changes[change]}</span>
       </p>

@@ -24,7 +24,7 @@ export function firstVariations(type: FlagType): readonly TypedVariation[] {
 export function typedVariations(type: FlagType, variations: Readonly<Record<string, Json>>): readonly TypedVariation[] {
   return Object.entries(variations).map(([name, value]) => ({
     name,
-    text: type === 'string' && typeof value === 'string' ? value : JSON.stringify(value),
+    text: type === 'string' && typeof value === 'string' ? value : JSON.stringify(value, null, type === 'json' ? 2 : 0),
     isStored: true,
   }))
 }

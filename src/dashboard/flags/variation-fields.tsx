@@ -1,6 +1,7 @@
 import type { FlagType } from '../api/types.ts'
 import { Button, RemoveButton } from '../components/button.tsx'
 import { SelectField, TextField } from '../components/fields.tsx'
+import { JsonEditor } from '../components/json-editor.tsx'
 import { taskTexts } from '../texts/tasks.ts'
 import { issueOf, type TypedVariation } from './typed-variations.ts'
 
@@ -11,11 +12,13 @@ interface VariationFieldsProps {
   readonly all: readonly TypedVariation[]
   /** True if the values have a form elsewhere. */
   readonly isWithoutValues?: boolean
+  /** Returns a note to show below a variation. */
+  readonly describe?: (name: string) => string
   readonly onChange: (all: readonly TypedVariation[]) => void
 }
 
 /** Fields for the names and values of variations. */
-export function VariationFields({ type, all, isWithoutValues, onChange }: VariationFieldsProps) {
+export function VariationFields({ type, all, isWithoutValues, describe, onChange }: VariationFieldsProps) {
   const change = (index: number, next: Partial<TypedVariation>) =>
     onChange(all.map((one, i) => (i === index ? { ...one, ...next } : one)))
   return (
@@ -43,7 +46,11 @@ export function VariationFields({ type, all, isWithoutValues, onChange }: Variat
               disabled={all.length === 1}
               onClick={() => onChange(all.filter((_, i) => i !== index))}
             />
-            {issue && <small class="bad-t">{issue}</small>}
+            {issue ? (
+              <small class="bad-t">{issue}</small>
+            ) : (
+              describe && <small class="quiet">{describe(one.name)}</small>
+            )}
           </div>
         )
       })}
@@ -76,11 +83,26 @@ function ValueField({ type, text, isWrong, onChange }: ValueFieldProps) {
       </SelectField>
     )
   }
+  if (type === 'json') {
+    return (
+      <div class="field grow">
+        <span>{t.value}</span>
+        <JsonEditor
+          class="input"
+          aria-label={t.value}
+          spellcheck={false}
+          value={text}
+          aria-invalid={isWrong}
+          onInput={(event) => onChange(event.currentTarget.value)}
+        />
+      </div>
+    )
+  }
   return (
     <label class="field grow">
       <span>{t.value}</span>
       <input
-        class={type === 'json' ? 'input mono' : 'input'}
+        class="input"
         value={text}
         aria-invalid={isWrong}
         onInput={(event) => onChange(event.currentTarget.value)}

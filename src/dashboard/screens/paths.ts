@@ -24,7 +24,8 @@ export function rolloutPath(key: string): string {
   return `${paths.rollouts}/${encodeURIComponent(key)}`
 }
 
-/** Returns the path of the segment list with this segment open. */
+export const newSegmentPath = `${paths.segments}?new=true`
+
 export function segmentPath(key: string): string {
   return `${paths.segments}/${encodeURIComponent(key)}`
 }

@@ -3,7 +3,8 @@ import { get, type Options, Problem, retryMsOf } from '../api/client.ts'
 import type { Audit, AuditEntry, Segment } from '../api/types.ts'
 import { lostSince } from './connection.ts'
 import { mesh } from './mesh.ts'
-import { namespace } from './scope.ts'
+import { environment, namespace } from './scope.ts'
+import { applyOverrides } from './segments.ts'
 
 export interface Asked<T> {
   readonly body?: T
@@ -112,8 +113,14 @@ async function loadAudit(query: Options['query'], pages: number): Promise<Audit>
   return { entries, nextCursor: cursor }
 }
 
-/** Returns all segments of the namespace. Loads them again when `version` changes. */
-export function useSegments(version?: unknown): Pick<Asked<readonly Segment[]>, 'body' | 'problem'> {
+/** Returns the segments as they apply in the selected environment. */
+export function useSegments(): ReturnType<typeof useStoredSegments> {
+  const { body, problem } = useStoredSegments()
+  return { body: body && applyOverrides(body, environment.value), problem }
+}
+
+/** Returns all segments and overrides of the namespace. Loads them again when `version` changes. */
+export function useStoredSegments(version?: unknown): Pick<Asked<readonly Segment[]>, 'body' | 'problem'> {
   const [response, setResponse] = useState<Omit<Asked<readonly Segment[]>, 'again'>>({})
   const space = namespace.value
   useLoaded(() => loadSegments(space), [space, version], {

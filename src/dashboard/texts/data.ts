@@ -1,4 +1,4 @@
-import { counted } from '../../authoring/description/words.ts'
+import { counted, listed } from '../../authoring/description/words.ts'
 
 /** Segments, environments and imports. */
 export const dataTexts = {
@@ -28,6 +28,30 @@ export const dataTexts = {
     noCondition: 'Without a condition, only the included users are members.',
     allConditions: 'Other users are members if they match all of these conditions.',
     save: 'Save segment',
+    overrides: 'Overridden in',
+    scope: 'Apply changes to',
+    only: (environment: string) => `Only ${environment}`,
+    all: 'All environments',
+    staysIn: (environment: string) => `Changes stay in ${environment} until you promote them.`,
+    reaches: (names: readonly string[]) =>
+      names.length > 0 ? `This segment is shared. Changes reach ${listed(names)}.` : 'No flag uses the shared segment.',
+    hiddenIn: (names: readonly string[]) => `An override applies instead in ${listed(names)}.`,
+    override: (environment: string) => `Override in ${environment}`,
+    differs: 'Compared with the shared segment:',
+    same: 'It is the same as the shared segment.',
+    existsOnly: (environment: string) => `There is no shared segment, so this one applies only in ${environment}.`,
+    saveFirst: 'Save or cancel your changes first.',
+    promote: 'Promote',
+    promoteHeading: (key: string, from: string) => `Promote ${key} from ${from}`,
+    promoteTo: 'Promote to',
+    sharedTarget: 'All environments without an override',
+    overwrite: 'Overwrite the changes made there since this override was created',
+    promoted: (key: string) => `Segment ${key} promoted`,
+    discard: 'Discard',
+    discardHeading: (key: string, environment: string) => `Discard the override of ${key} in ${environment}?`,
+    discarded: (key: string) => `Override of ${key} discarded`,
+    missing: (key: string, environment: string) => `There is no segment ${key} in ${environment}`,
+    missingText: 'It may have been deleted, or exist only in another environment.',
     remove: 'Delete segment',
     saved: (key: string) => `Segment ${key} saved`,
     removed: (key: string) => `Segment ${key} deleted`,
@@ -65,6 +89,9 @@ export const dataTexts = {
   },
 
   environments: {
+    promoteTo: (environment: string) => `Promote to ${environment}…`,
+    overrideStays: (from: string) =>
+      `The members that this segment has in ${from} are not copied. Promote it separately:`,
     from: 'Compare',
     to: 'with',
     count: (differing: number, of: number) => `${differing.toLocaleString('en')} of ${counted(of, 'flag')} differ`,

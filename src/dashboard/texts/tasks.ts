@@ -89,6 +89,8 @@ export const taskTexts = {
     offAtStart: 'Off variation',
     optional: '(optional)',
     notSet: 'Not set',
+    usedIn: (environments: readonly string[]) =>
+      environments.length > 0 ? `Used in ${environments.join(', ')}` : 'Not used in any environment',
     asJson: 'Edit as JSON',
     asForm: 'Edit as form',
     noName: 'Enter a name',

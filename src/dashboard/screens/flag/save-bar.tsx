@@ -1,5 +1,6 @@
 import { useState } from 'preact/hooks'
 import { environmentsAffected } from '../../../authoring/edits/affected.ts'
+import { forkVariations, listEditedVariations } from '../../../authoring/edits/fork-variations.ts'
 import { settingsIn } from '../../../evaluation/model/effective-settings.ts'
 import { Problem } from '../../api/client.ts'
 import type { Flag, Warning } from '../../api/types.ts'
@@ -79,6 +80,7 @@ function Bar({ draft }: { readonly draft: Draft }) {
       }}
     >
       {affected.length > 0 && <PatchPreview patches={listPatches(draft)} isBrief />}
+      <SharedNotice draft={draft} affected={affected} />
       {isOpen && <Review draft={draft} />}
       {problem && !needsMerge && <ErrorMessage problem={problem} />}
       <Summary draft={draft} isOpen={isOpen} onToggle={() => setOpen(!isOpen)} />
@@ -105,6 +107,28 @@ function Bar({ draft }: { readonly draft: Draft }) {
       </button>
       {needsMerge && <MergeDialog draft={draft} onClose={() => setProblem(undefined)} />}
     </form>
+  )
+}
+
+/** Names the other environments that a draft reaches, and offers to keep an edited value out of them. */
+function SharedNotice({
+  draft: { base, mine },
+  affected,
+}: {
+  readonly draft: Draft
+  readonly affected: readonly string[]
+}) {
+  const selected = environment.value
+  const others = affected.filter((name) => name !== selected)
+  if (others.length === 0) return null
+  const editedElsewhere = others.flatMap((name) => listEditedVariations(base, mine, name))
+  const edited = listEditedVariations(base, mine, selected).filter((name) => editedElsewhere.includes(name))
+  const fork = () => setDraft({ base, mine: { ...mine, ...forkVariations(base, mine, selected, edited) } })
+  return (
+    <p class="note shared">
+      {editedElsewhere.length > 0 && t.valuesAreShared} {t.alsoReaches(others)}{' '}
+      {edited.length > 0 && selected !== 'default' && <Button onClick={fork}>{t.asNewVariation(selected)}</Button>}
+    </p>
   )
 }
 

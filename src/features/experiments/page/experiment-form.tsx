@@ -1,11 +1,13 @@
 import { useState } from 'preact/hooks'
 import { clashes, merged, withPart } from '../../../authoring/edits/merge-edits.ts'
 import { measuredEventsMax } from '../../../base/limits.ts'
+import { isProduction } from '../../../base/production.ts'
 import { get, Problem, pathOf } from '../../../dashboard/api/client.ts'
 import type { Experiment, Flag } from '../../../dashboard/api/types.ts'
 import { Button, RemoveButton } from '../../../dashboard/components/button.tsx'
 import { SelectField } from '../../../dashboard/components/fields.tsx'
 import { Card } from '../../../dashboard/components/layout.tsx'
+import { ReasonDialog } from '../../../dashboard/components/reason-dialog.tsx'
 import { ErrorMessage } from '../../../dashboard/components/states.tsx'
 import { MergeDialog } from '../../../dashboard/screens/flag/merge-dialog.tsx'
 import { flagPath } from '../../../dashboard/screens/paths.ts'
@@ -17,6 +19,7 @@ import { texts } from '../../../dashboard/texts.ts'
 import { settingsIn } from '../../../evaluation/model/effective-settings.ts'
 import { defaultControl } from '../model/default-control.ts'
 import { EventCode, EventField } from './events.tsx'
+import { listOtherEnvironments } from './other-environments.ts'
 import { experimentTexts as t } from './texts.ts'
 
 type Metric = Experiment['events'][number]
@@ -40,6 +43,9 @@ export function ExperimentForm({ flag, onEdit, onClose }: ExperimentFormProps) {
   const [control, setControl] = useState(held?.control ?? defaultControl(flag))
   const [problem, setProblem] = useState<Error>()
   const [conflict, setConflict] = useState<Draft>()
+  const [isEnding, setEnding] = useState(false)
+  const others = listOtherEnvironments(flag)
+  const end = () => void save(undefined, t.ended(flag.key))
   const set = (index: number, change: Partial<Metric>) =>
     setMetrics(metrics.map((metric, i) => (i === index ? { ...metric, ...change } : metric)))
   async function save(experiment: Experiment | undefined, done: string): Promise<void> {
@@ -97,11 +103,12 @@ export function ExperimentForm({ flag, onEdit, onClose }: ExperimentFormProps) {
           <div class="metric">
             <SelectField label={t.control} value={control} options={names} onChoose={setControl} />
           </div>
+          {others.length > 0 && <p class="note">{t.alsoRestarts(others)}</p>}
           {problem && <ErrorMessage problem={problem} />}
           {may('write') && (
             <footer>
               {held && (
-                <Button look="danger" onClick={() => void save(undefined, t.ended(flag.key))}>
+                <Button look="danger" onClick={others.length > 0 ? () => setEnding(true) : end}>
                   {t.end}
                 </Button>
               )}
@@ -114,6 +121,18 @@ export function ExperimentForm({ flag, onEdit, onClose }: ExperimentFormProps) {
           )}
         </form>
       </Card>
+      {isEnding && (
+        <ReasonDialog
+          heading={`${t.end}?`}
+          text={t.alsoEnds(others)}
+          action={t.endEverywhere}
+          isInProduction={others.some(isProduction)}
+          isGrave
+          hasNoReason
+          onClose={() => setEnding(false)}
+          onGo={end}
+        />
+      )}
       {conflict && <MergeDialog draft={conflict} onMerge={continueWith} onClose={() => setConflict(undefined)} />}
       <EventCode event={metrics[0]?.name || t.exampleEvent} />
     </div>

@@ -11,6 +11,7 @@ import { showProblem } from '../../../dashboard/state/toast.ts'
 import { showWritten } from '../../../dashboard/state/undo.ts'
 import { patchFlag } from '../../../dashboard/state/writes.ts'
 import { patchIn } from '../../../evaluation/model/effective-settings.ts'
+import { listOtherEnvironments } from './other-environments.ts'
 import { experimentTexts as t } from './texts.ts'
 
 interface ServeWinnerProps {
@@ -23,7 +24,9 @@ interface ServeWinnerProps {
 /** Serves the better variation to everyone, and ends the experiment if the user wants it. */
 export function ServeWinner({ flag, variation, isEarly }: ServeWinnerProps) {
   const [isAsked, setAsked] = useState(false)
-  const [isEnding, setEnding] = useState(true)
+  const [wantsToEnd, setEnding] = useState<boolean>()
+  const others = listOtherEnvironments(flag)
+  const isEnding = wantsToEnd ?? !others.some(isProduction)
   const name = environment.value
   const affected = environmentsServed(flag, name, { variation })
   const production = affected.filter(isProduction)
@@ -57,6 +60,7 @@ export function ServeWinner({ flag, variation, isEarly }: ServeWinnerProps) {
             <input type="checkbox" checked={isEnding} onChange={() => setEnding(!isEnding)} />
             {t.end}
           </label>
+          {isEnding && others.length > 0 && <p class="note">{t.alsoEnds(others)}</p>}
         </ReasonDialog>
       )}
     </>

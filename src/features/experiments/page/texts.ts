@@ -1,4 +1,4 @@
-import { capitalized, counted } from '../../../authoring/description/words.ts'
+import { capitalized, counted, listed } from '../../../authoring/description/words.ts'
 
 /** Experiments and their results. */
 export const experimentTexts = {
@@ -43,6 +43,11 @@ export const experimentTexts = {
   edit: 'Edit experiment',
   save: 'Save experiment',
   end: 'End experiment',
+  endEverywhere: 'End in all environments',
+  alsoEnds: (names: readonly string[]) =>
+    `All environments share this experiment, so it also ends in ${listed(names)}.`,
+  alsoRestarts: (names: readonly string[]) =>
+    `All environments share this experiment. Changing it also restarts it in ${listed(names)}.`,
   ended: (key: string) => `Ended the experiment on ${key}`,
   sendHeading: 'Report the event in your code',
 } as const

@@ -3,6 +3,7 @@ import { useId } from 'preact/hooks'
 import { describeOperator } from '../../../../authoring/description/describe-rule.ts'
 import type { Json } from '../../../../evaluation/model/model.ts'
 import { operatorNames } from '../../../../evaluation/model/operator-names.ts'
+import { toSharedKey } from '../../../../evaluation/model/override-keys.ts'
 import {
   ambiguousComma,
   comparedValues,
@@ -50,7 +51,7 @@ export function ConditionFields({ known, condition, onChange }: ConditionFieldsP
   return (
     <div class="fields">
       {'segment' in condition && (
-        <SegmentField segment={condition.segment} onChange={(segment) => onChange({ segment })} />
+        <SegmentField segment={toSharedKey(condition.segment)} onChange={(segment) => onChange({ segment })} />
       )}
       {'during' in condition && <WindowFields window={condition.during} onChange={(during) => onChange({ during })} />}
       {'bucket' in condition && (

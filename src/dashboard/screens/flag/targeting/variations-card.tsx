@@ -1,12 +1,15 @@
 import { useEffect, useRef, useState } from 'preact/hooks'
+import { listServable } from '../../../../authoring/edits/variations-in-effect.ts'
 import { settingsIn } from '../../../../evaluation/model/effective-settings.ts'
 import { sameJson } from '../../../../evaluation/model/values/same-json.ts'
 import type { Flag, FlagType, Json } from '../../../api/types.ts'
 import { SelectField } from '../../../components/fields.tsx'
+import { JsonEditor } from '../../../components/json-editor.tsx'
+import { Card } from '../../../components/layout.tsx'
 import { type TypedVariation, typedVariations, variationsOf } from '../../../flags/typed-variations.ts'
 import { VariationFields } from '../../../flags/variation-fields.tsx'
 import { revise, setAbout, setPart, shown } from '../../../state/drafts.ts'
-import { environment, may } from '../../../state/scope.ts'
+import { environment, environments, may } from '../../../state/scope.ts'
 import { taskTexts } from '../../../texts/tasks.ts'
 import { JsonField } from '../json-tab.tsx'
 import { hasFields, ValueForms } from './schema-fields.tsx'
@@ -18,6 +21,8 @@ export function VariationsCard({ flag }: { readonly flag: Flag }) {
   const [type, setType] = useState(flag.type)
   const [typed, setTyped] = useState(() => typedVariations(flag.type, flag.variations))
   const [isJson, setJson] = useState(false)
+  // The rules only show the names of JSON values.
+  const [startsOpen] = useState(flag.type === 'json')
   const isForm = hasFields(flag.schema) && !isJson
   /** The variations of the last edit here. Other changes, such as Discard, replace the text of the fields. */
   const own = useRef(flag.variations)
@@ -37,10 +42,12 @@ export function VariationsCard({ flag }: { readonly flag: Flag }) {
     revise({ ...held, type: nextType, variations })
   }
   const setValue = (name: string, value: Json) => revise({ ...flag, variations: { ...flag.variations, [name]: value } })
-  if (!may('write')) return null
+  const describe = (name: string) =>
+    t.usedIn(environments.value.filter((one) => listServable(flag, one).includes(name)))
+  if (!may('write')) return flag.type === 'json' ? <Values flag={flag} describe={describe} /> : null
   const off = settingsIn(flag, environment.value).targeting.offVariation ?? ''
   return (
-    <details class="card">
+    <details class="card" open={startsOpen}>
       <summary>{t.heading}</summary>
       <div class="body form">
         <SelectField
@@ -49,7 +56,13 @@ export function VariationsCard({ flag }: { readonly flag: Flag }) {
           options={t.types}
           onChoose={(text) => change(text as FlagType, typed)}
         />
-        <VariationFields type={type} all={typed} isWithoutValues={isForm} onChange={(next) => change(type, next)} />
+        <VariationFields
+          type={type}
+          all={typed}
+          isWithoutValues={isForm}
+          describe={describe}
+          onChange={(next) => change(type, next)}
+        />
         {isForm && hasFields(flag.schema) && <ValueForms schema={flag.schema} flag={flag} onChange={setValue} />}
         {hasFields(flag.schema) && (
           <button type="button" class="link start" onClick={() => setJson(!isJson)}>
@@ -74,5 +87,24 @@ export function VariationsCard({ flag }: { readonly flag: Flag }) {
         )}
       </div>
     </details>
+  )
+}
+
+/** Shows JSON values to people who cannot edit them. */
+function Values({ flag, describe }: { readonly flag: Flag; readonly describe: (name: string) => string }) {
+  return (
+    <Card heading={t.heading}>
+      <div class="body variations">
+        {typedVariations(flag.type, flag.variations).map(({ name, text }) => (
+          <div key={name} class="fields">
+            <div class="field grow">
+              <span>{name}</span>
+              <JsonEditor class="input" aria-label={name} readOnly value={text} />
+            </div>
+            <small class="quiet">{describe(name)}</small>
+          </div>
+        ))}
+      </div>
+    </Card>
   )
 }
