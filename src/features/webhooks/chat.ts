@@ -2,6 +2,7 @@ import { shorten } from '../../authoring/description/words.ts'
 import { allNamespaces } from '../../base/register-keys.ts'
 import { firstNames } from '../../base/text/list-text.ts'
 import { printable } from '../../base/text/printable.ts'
+import { describeSegmentKey, parseOverrideKey } from '../../evaluation/model/override-keys.ts'
 import type { WebhookFormat } from './webhook-format.ts'
 
 /** Characters of a text block, in Slack. */
@@ -121,7 +122,7 @@ function headline({ type, data }: News): string {
   // Proposals have no namespace.
   const scope = namespace === allNamespaces ? ' in all namespaces' : ` in the namespace ${namespace}`
   const place = !namespace || namespace === 'default' ? '' : scope
-  const subject = `${kind} ${key}${place}`
+  const subject = `${kind} ${kind === 'segment' && key ? describeSegmentKey(key) : key}${place}`
   if (type === 'release.waits') return `In ${environment}, the release of ${key}${place} waits for:`
   if (type === 'flag.stale') return `The ${subject} is stale`
   // A webhook without `guard.fired` gets the stop as `flag.changed`.
@@ -147,9 +148,10 @@ function staleLines({ reasons = [], variation, expectedUntil, owner }: News['dat
 function linkTo({ data: { kind = 'flag', key, namespace, stops, environment } }: News, pageUrl: string | null) {
   const screen = screens[kind]
   if (pageUrl === null || key === undefined || screen === undefined) return undefined
-  const scope = Object.entries({ namespace, env: environment ?? stops?.[0]?.environment })
+  const override = kind === 'segment' ? parseOverrideKey(key) : undefined
+  const scope = Object.entries({ namespace, env: override?.environment ?? environment ?? stops?.[0]?.environment })
   const query = scope.flatMap(([name, value]) =>
     value && value !== 'default' ? `${name}=${encodeURIComponent(value)}` : [],
   )
-  return `${pageUrl.replace(/\/$/, '')}/ui/${screen}/${encodeURIComponent(key)}${query.length > 0 ? `?${query.join('&')}` : ''}`
+  return `${pageUrl.replace(/\/$/, '')}/ui/${screen}/${encodeURIComponent(override?.sharedKey ?? key)}${query.length > 0 ? `?${query.join('&')}` : ''}`
 }

@@ -3,6 +3,7 @@ import { CommandError } from '../../cli/command-error.ts'
 import { pathOf } from '../../cli/connection/api-client.ts'
 import { addConnectionOptions, type Session, type Start } from '../../cli/connection/session.ts'
 import { formatList } from '../../cli/output/table.ts'
+import { describeScope } from './describe-scope.ts'
 import type { DeliveriesResponse, ListedWebhook, MadeWebhook, SendResponse } from './schemas.ts'
 import { webhookFormats } from './webhook-format.ts'
 import { webhookEvents, withoutSecrets } from './webhooks.ts'
@@ -10,6 +11,8 @@ import { webhookEvents, withoutSecrets } from './webhooks.ts'
 interface AddOptions {
   readonly event: readonly string[]
   readonly format?: string
+  readonly namespaces?: readonly string[]
+  readonly environments?: readonly string[]
 }
 
 /** `webhooks list`, `add`, `remove`, `test`, `deliveries` and `resend`. */
@@ -46,18 +49,20 @@ export function addWebhookCommands(program: Command, start: Start): void {
     .addOption(
       new Option('--format <name>', 'message format (default: based on the host name)').choices(webhookFormats),
     )
+    .option('-e, --environments <names...>', 'send only what reaches these environments (default: all)')
+    .option('-n, --namespaces <names...>', 'send only the events of these namespaces (default: all)')
   addConnectionOptions(add).action(
-    start(async ({ api, print, terminal }, url: string, { event, format }: AddOptions) => {
+    start(async ({ api, print, terminal }, url: string, { event, format, namespaces, environments }: AddOptions) => {
       const response = await api.request({
         method: 'POST',
         path: '/hooks',
-        body: JSON.stringify({ url, events: event, format }),
+        body: JSON.stringify({ url, events: event, format, namespaces, environments }),
       })
       const { id, secret } = response as MadeWebhook
       // The secret goes to `out` alone, so that `> secret.txt` keeps it.
       await print(response, () => {
         terminal.err(
-          `Webhook ${id} receives ${event.join(', ')}. Save its secret now, because it will not be shown again:\n`,
+          `Webhook ${id} receives ${event.join(', ')}${describeScope({ namespaces, environments })}. Save its secret now, because it will not be shown again:\n`,
         )
         return `${secret}\n`
       })
@@ -117,10 +122,10 @@ function tableOf(webhooks: readonly ListedWebhook[]): string {
   return formatList(
     [
       ['ID', 'URL', 'EVENTS', 'STATE', 'CREATED', 'BY'],
-      ...webhooks.map(({ id, url, events, disabledAt, lastDelivery, createdAt, createdBy }) => [
+      ...webhooks.map(({ id, url, events, disabledAt, lastDelivery, createdAt, createdBy, ...scope }) => [
         id,
         url,
-        events.join(),
+        events.join() + describeScope(scope),
         disabledAt === undefined ? stateOf(lastDelivery) : 'disabled by the receiver',
         createdAt,
         createdBy,

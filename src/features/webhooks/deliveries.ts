@@ -13,6 +13,7 @@ import type { DeliveryMarks } from './delivery-marks.ts'
 import { bodyOf, type News, signedMessage } from './message.ts'
 import { Outages } from './outages.ts'
 import { post, resultOf } from './post.ts'
+import { overlaps } from './webhook-scope.ts'
 import type { Webhooks } from './webhooks.ts'
 import {
   type StoredWebhook,
@@ -45,6 +46,8 @@ export interface DeliveriesDeps {
   readonly hooks: Pick<Webhooks, 'list' | 'find' | 'disable'>
   readonly log: Pick<Catalog['log'], 'readDefinitions' | 'query'>
   readonly marks: DeliveryMarks
+  /** Returns whether a change concerns a webhook's namespaces and environments. */
+  readonly isInScope?: (webhook: Webhook, entry: LogEntry) => boolean
   /** Returns who a new proposal affects, and undefined for other entries. */
   readonly describeImpact?: (entry: LogEntry) => Steps<readonly string[] | undefined>
   /** The time of the restored backup, if any. A backup has no marks, so earlier messages count as delivered. */
@@ -131,12 +134,17 @@ export class Deliveries {
     // All webhooks with the same event share a body.
     const bodies = new Map<WebhookEvent, string>()
     for (const webhook of webhooks) {
-      const type = webhookEventOf(webhook, entry)
+      const type = this.#findEvent(webhook, entry)
       if (type === undefined) continue
       const body = bodies.get(type) ?? (yield* this.#createBody(type, entry))
       bodies.set(type, body)
       this.tell(webhook, { id: entry.id, at: entry.at, body }, restMs)
     }
+  }
+
+  #findEvent(webhook: Webhook, entry: LogEntry): WebhookEvent | undefined {
+    const type = webhookEventOf(webhook, entry)
+    return type && (this.#deps.isInScope?.(webhook, entry) ?? true) ? type : undefined
   }
 
   *#createBody(type: WebhookEvent, entry: LogEntry): Steps<string> {
@@ -149,11 +157,12 @@ export class Deliveries {
     const { hooks, marks } = this.#deps
     return hooks
       .list()
-      .some((webhook) => webhookEventOf(webhook, entry) !== undefined && !marks.isDone(webhook.id, entry.id))
+      .some((webhook) => this.#findEvent(webhook, entry) !== undefined && !marks.isDone(webhook.id, entry.id))
   }
 
   /** Queues a message, unless it is older than the webhook or was delivered. */
-  tell(webhook: Webhook, { id, at, body }: News, restMs = 0): void {
+  tell(webhook: Webhook, { id, at, body, scope }: News, restMs = 0): void {
+    if (!overlaps(webhook, scope)) return
     if (at < webhook.createdAt || webhook.disabledAt !== undefined || this.#deps.marks.isDone(webhook.id, id)) return
     if (Date.parse(at) <= (this.#deps.backupWallMs?.() ?? 0)) return
     const offeredMs = nodeTime.wallMs()

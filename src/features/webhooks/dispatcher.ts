@@ -16,6 +16,7 @@ import { describeProposal } from './describe-proposal.ts'
 import type { News } from './message.ts'
 import { expiredNews, type NewsSources, staleNews, waitingNews } from './news.ts'
 import { sendTest } from './send-test.ts'
+import { findProposalScope, isInScope } from './webhook-scope.ts'
 import type { StoredWebhook, WebhookEvent, Webhooks } from './webhooks.ts'
 
 /** Webhooks skip older changes. This is longer than all retries of a delivery take. */
@@ -51,6 +52,7 @@ export function deliverWebhooks(deps: WebhookDeps) {
   const backupWallMs = () => readRestoreMarker(deps.rules)?.backupWallMs ?? 0
   const deliveries = new Deliveries({
     describeImpact,
+    isInScope: (webhook, entry) => isInScope(catalog, webhook, entry),
     hooks,
     log,
     marks,
@@ -161,12 +163,17 @@ export function deliverWebhooks(deps: WebhookDeps) {
 }
 
 /** Offers what happened without a write. */
-async function offerNews({ hooks, sources, now }: WebhookDeps, deliveries: Deliveries): Promise<void> {
+async function offerNews({ catalog, hooks, sources, now }: WebhookDeps, deliveries: Deliveries): Promise<void> {
   const offer = (type: WebhookEvent, found: readonly News[] = []) => {
     for (const webhook of hooks.list())
       if (webhook.events.includes(type)) for (const news of found) deliveries.tell(webhook, news)
   }
-  offer('proposal.changed', sources.expiredProposals?.().map(expiredNews))
+  offer(
+    'proposal.changed',
+    sources
+      .expiredProposals?.()
+      .map((proposal) => ({ ...expiredNews(proposal), scope: findProposalScope(catalog, proposal.id) })),
+  )
   if (!hooks.list().some(({ events }) => events.includes('flag.stale'))) return
   const { wallMs } = now()
   offer(

@@ -17,7 +17,7 @@ export function webhooks(node: NodeServices, sources: NewsSources): Feature {
   const sender = deliverWebhooks({ ...node, hooks, sources, allowPrivate, pageUrl: config.publicUrl })
   node.onEvent(sender.onEvent)
   return {
-    routes: (app) => webhookRoutes(app, hooks, sender),
+    routes: (app) => webhookRoutes(app, hooks, sender, catalog.ruleset),
     counters: { webhooks: sender.counters },
     start: sender.start,
     stop: sender.stop,

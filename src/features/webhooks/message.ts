@@ -2,6 +2,7 @@ import { createHmac } from 'node:crypto'
 import { changeText, describeChanges } from '../../authoring/description/describe-changes.ts'
 import { entrySummaries } from '../../authoring/description/entry-text.ts'
 import { shorten } from '../../authoring/description/words.ts'
+import type { Confinement } from '../../base/confinement.ts'
 import { isObject } from '../../base/is-object.ts'
 import { utcText } from '../../base/text/utc-text.ts'
 import type { ChangedDefinitions } from '../../catalog/audit-log/change-log.ts'
@@ -23,6 +24,8 @@ export interface News {
   readonly id: string
   /** RFC 3339. */
   readonly at: string
+  /** Where it happened. Default: everywhere. */
+  readonly scope?: Confinement
   readonly body: string
 }
 

@@ -53,7 +53,12 @@ export function expiredNews({ id, stamp, author, reason }: ExpiredProposal): New
 export function staleNews(flag: StaleFlag, nowMs: number): News {
   const at = new Date(nowMs).toISOString()
   const id = secrets.sha256(JSON.stringify(['flag.stale', flag.namespace, flag.key, at.slice(0, 7)])).slice(0, 32)
-  return { id, at, body: JSON.stringify({ type: 'flag.stale', timestamp: at, data: flag }) }
+  return {
+    id,
+    at,
+    scope: { namespaces: [flag.namespace] },
+    body: JSON.stringify({ type: 'flag.stale', timestamp: at, data: flag }),
+  }
 }
 
 /** Time after the interval of a step in which its last users can still be counted. */
@@ -65,6 +70,8 @@ export function waitingNews(releases: readonly WaitingRelease[], nowMs: number):
   return late.map(({ id, flag: { namespace, key }, environment, dueMs, lacks }) => ({
     id: secrets.sha256(JSON.stringify(['release.waits', id])).slice(0, 32),
     at: new Date(dueMs).toISOString(),
+    // Any environment can inherit the release of `default`.
+    scope: { namespaces: [namespace], environments: environment === 'default' ? undefined : [environment] },
     body: JSON.stringify({ type: 'release.waits', data: { namespace, key, environment, summary: lacks } }),
   }))
 }

@@ -1,6 +1,8 @@
 import { z } from 'zod'
 import { FlagsError } from '../../base/errors.ts'
 import { reasonCharactersMax } from '../../base/limits.ts'
+import { keySchema } from '../../evaluation/model/schema.ts'
+import type { Ruleset } from '../../evaluation/ruleset/ruleset.ts'
 import { administeringAll } from '../../http/access/access.ts'
 import { addWarning } from '../../http/add-warning.ts'
 import { noteFeature } from '../../http/earlier-members.ts'
@@ -10,9 +12,11 @@ import type { App } from '../../http/types.ts'
 import type { deliverWebhooks } from './dispatcher.ts'
 import { deliveriesResponse, madeWebhook, sendResponse, webhooksResponse } from './schemas.ts'
 import { earlierFormatOf, webhookFormats } from './webhook-format.ts'
+import { overlaps } from './webhook-scope.ts'
 import type { Webhooks } from './webhooks.ts'
 import { noWebhook, type Webhook, webhookEvents } from './webhooks.ts'
 
+const names = z.array(keySchema).min(1).max(100).optional()
 const newWebhookBody = z.strictObject({
   url: z
     .url({ protocol: /^https?$/ })
@@ -23,6 +27,8 @@ const newWebhookBody = z.strictObject({
     .enum(webhookFormats)
     .optional()
     .describe('Default: slack or teams for the hosts of these chats, otherwise event'),
+  namespaces: names.describe('Send only the events of these namespaces. Default: all'),
+  environments: names.describe('Send only the events that reach these environments. Default: all'),
   secret: z
     .string()
     .regex(/^whsec_[A-Za-z0-9+/]{32,86}={0,2}$/, 'must be whsec_ and 24 to 64 bytes in base64')
@@ -34,7 +40,7 @@ const webhooksQuery = z.strictObject(ackFields)
 type Sender = Pick<ReturnType<typeof deliverWebhooks>, 'testHook' | 'lastDelivery' | 'deliveriesOf' | 'sendAgain'>
 
 /** Adds `/hooks`, which manages the webhooks that receive signed messages about changes. */
-export function webhookRoutes(app: App, webhooks: Webhooks, sender: Sender): void {
+export function webhookRoutes(app: App, webhooks: Webhooks, sender: Sender, ruleset: Ruleset): void {
   const { testHook, lastDelivery } = sender
   deliveryRoutes(app, webhooks, sender)
 
@@ -67,7 +73,8 @@ export function webhookRoutes(app: App, webhooks: Webhooks, sender: Sender): voi
       const { hook, secret } = await reply.runWrite((options) => webhooks.create(request.body, options))
       if (hook.format !== 'event') noteFeature(request, 'chatMessages')
       if (hook.format !== earlierFormatOf(hook.url)) noteFeature(request, 'webhookFormats')
-      addWarning(reply, ...duplicateWarnings(hook, webhooks.list()))
+      if (hook.namespaces ?? hook.environments) noteFeature(request, 'webhookScopes')
+      addWarning(reply, ...warnOfUnknownNames(hook, ruleset), ...duplicateWarnings(hook, webhooks.list()))
       return reply
         .code(201)
         .header('cache-control', 'no-store')
@@ -110,14 +117,26 @@ export function webhookRoutes(app: App, webhooks: Webhooks, sender: Sender): voi
   })
 }
 
+/** A misspelled name would silence the webhook, but the name can also belong to something that is created later. */
+function warnOfUnknownNames({ namespaces, environments = [] }: Webhook, ruleset: Ruleset): readonly string[] {
+  const known = ['default', ...ruleset.namespaces()]
+  const exists = (name: string) => (namespaces ?? known).some((one) => ruleset.environment(one, name) === name)
+  return [
+    ...(namespaces ?? []).filter((name) => !known.includes(name)).map((name) => `namespace ${name}`),
+    ...environments.filter((name) => !exists(name)).map((name) => `environment ${name}`),
+  ].map((unknown) => `there is no ${unknown} yet: check the spelling`)
+}
+
 /** Returns a warning for each other active webhook with the same URL and a common event. The URL can be a secret. */
 function duplicateWarnings(added: Webhook, all: readonly Webhook[]): readonly string[] {
   const { href } = new URL(added.url)
-  return all.flatMap(({ id, url, events, disabledAt }) => {
-    const common = events.filter((event) => added.events.includes(event))
-    if (id === added.id || disabledAt !== undefined || common.length === 0 || new URL(url).href !== href) return []
-    return `the webhook ${id} already sends ${common.join(', ')} to this URL, which now gets these messages from both: remove one of them`
-  })
+  return all
+    .filter((other) => overlaps(other, added))
+    .flatMap(({ id, url, events, disabledAt }) => {
+      const common = events.filter((event) => added.events.includes(event))
+      if (id === added.id || disabledAt !== undefined || common.length === 0 || new URL(url).href !== href) return []
+      return `the webhook ${id} already sends ${common.join(', ')} to this URL, which now gets these messages from both: remove one of them`
+    })
 }
 
 /** Adds the list of the last messages of a webhook, each of which can be sent again. */

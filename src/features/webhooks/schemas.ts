@@ -15,6 +15,8 @@ const webhookShape = {
   url: z.string(),
   events: z.array(z.enum(webhookEvents)),
   format: z.enum(webhookFormats).optional().describe('Missing at nodes of earlier releases'),
+  namespaces: z.array(z.string()).optional(),
+  environments: z.array(z.string()).optional(),
   createdAt: z.string(),
   createdBy: z.string(),
   disabledAt: z

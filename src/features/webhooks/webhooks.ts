@@ -1,3 +1,4 @@
+import type { Confinement } from '../../base/confinement.ts'
 import { FlagsError } from '../../base/errors.ts'
 import { webhooksMax } from '../../base/limits.ts'
 import { guardActor, type LogEntry } from '../../catalog/audit-log/log-entry.ts'
@@ -5,6 +6,7 @@ import { unrestricted } from '../../catalog/audit-log/permissions.ts'
 import type { Catalog } from '../../catalog/ports.ts'
 import { byCreation, type Origin } from '../../catalog/writes/register-table.ts'
 import type { WriteOptions } from '../../catalog/writes/write-options.ts'
+import { pickProperties } from '../../evaluation/model/flag-properties.ts'
 import { isPrivateHost } from './public-address.ts'
 import { defaultFormatOf, earlierFormatOf, type WebhookFormat, webhookFormats } from './webhook-format.ts'
 
@@ -20,8 +22,8 @@ export const webhookEvents = [
 ] as const
 export type WebhookEvent = (typeof webhookEvents)[number]
 
-/** A webhook without its secret. */
-export interface Webhook extends Origin {
+/** A webhook without its secret. It only receives the events of its namespaces and environments. */
+export interface Webhook extends Origin, Confinement {
   /** 16 lowercase hex digits. */
   readonly id: string
   readonly url: string
@@ -31,7 +33,7 @@ export interface Webhook extends Origin {
   readonly disabledAt?: string
 }
 
-export interface NewWebhook extends Pick<Webhook, 'url' | 'events'> {
+export interface NewWebhook extends Pick<Webhook, 'url' | 'events'>, Confinement {
   /** Default: the host of the URL decides. */
   readonly format?: WebhookFormat | undefined
   /** `whsec_` and 24 to 64 bytes in base64, as in Standard Webhooks. Generated if undefined. */
@@ -110,8 +112,7 @@ export function createWebhooks({ catalog, secrets, allowPrivate }: WebhooksDeps)
       if (webhooks.size >= webhooksMax)
         throw new FlagsError('LIMIT_EXCEEDED', `The cluster already has ${webhooksMax} webhooks. Delete one first.`)
       const id = secrets.newId()
-      const logged = { ...wanted, url: withoutSecrets(wanted.url) }
-      const origin = await webhooks.write(id, { secret, data: wanted }, logged, options)
+      const origin = await webhooks.write(id, { secret, data: wanted }, toLogged(wanted), options)
       return { hook: { ...wanted, id, ...origin }, secret }
     },
 
@@ -124,11 +125,20 @@ export function createWebhooks({ catalog, secrets, allowPrivate }: WebhooksDeps)
       catalog.write({ ...author, kind: 'change', permissions: unrestricted }, async (options) => {
         const stored = webhooks.get(id)
         if (!stored || stored.hook.disabledAt !== undefined) return
-        const { url, events, format, createdAt, createdBy } = stored.hook
-        const data = { url, events, format, createdAt, isDisabled: true }
+        const { url, events, format, namespaces, environments, createdAt, createdBy } = stored.hook
+        const data = { url, events, format, namespaces, environments, createdAt, isDisabled: true }
         const content = { by: createdBy, secret: stored.secret, data }
-        await webhooks.write(id, content, { ...data, url: withoutSecrets(url) }, options)
+        await webhooks.write(id, content, toLogged(data), options)
       }),
+  }
+}
+
+/** Nests the scope, because restricted keys can read log entries whose top level names their own scope. */
+function toLogged({ namespaces, environments, ...data }: WebhookContent['data']): object {
+  return {
+    ...data,
+    url: withoutSecrets(data.url),
+    ...((namespaces ?? environments) && { scope: { namespaces, environments } }),
   }
 }
 
@@ -154,7 +164,7 @@ interface WebhookContent {
   /** The author of the webhook, if another one wrote the register. */
   readonly by?: string
   readonly secret: string
-  readonly data: Pick<NewWebhook, 'url' | 'events' | 'format'> & {
+  readonly data: Omit<NewWebhook, 'secret'> & {
     readonly createdAt?: string
     readonly isDisabled?: boolean
   }
@@ -169,5 +179,9 @@ function readWebhook(
   const { url, events, createdAt = written.createdAt, isDisabled } = data
   const format = webhookFormats.find((known) => known === data.format) ?? earlierFormatOf(url)
   const disabled = isDisabled && { disabledAt: written.createdAt }
-  return { hook: { id, url, events, format, createdAt, createdBy: written.createdBy, ...disabled }, secret }
+  const scope = pickProperties(
+    data,
+    (['namespaces', 'environments'] as const).filter((name) => Array.isArray(data[name])),
+  )
+  return { hook: { id, url, events, format, ...scope, createdAt, createdBy: written.createdBy, ...disabled }, secret }
 }

@@ -48,8 +48,8 @@ function changedFlags(changes: readonly ResourceChange[]): string {
   return flags.map(({ namespace, key }) => [namespace, key].map(encodeURIComponent).join('/')).join()
 }
 
-function* changedEnvironments(
-  ruleset: Ruleset,
+export function* changedEnvironments(
+  ruleset: Pick<Ruleset, 'flags' | 'segment' | 'others'>,
   changes: readonly ResourceChange[],
   permissions: Permissions,
 ): Generator<undefined, ReadonlySet<string>> {

@@ -22,7 +22,7 @@ export function memoryWebhooks(catalog: Catalog, sender: Partial<Sender> = {}): 
     deliveriesOf: () => [],
     sendAgain: async () => undefined,
   }
-  return { routes: (app) => webhookRoutes(app, webhooksOf(catalog), { ...idle, ...sender }) }
+  return { routes: (app) => webhookRoutes(app, webhooksOf(catalog), { ...idle, ...sender }, catalog.ruleset) }
 }
 
 /** Returns the options of a testbed whose only feature are webhooks with this sender. */

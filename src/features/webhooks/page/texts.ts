@@ -6,6 +6,9 @@ export const webhookTexts = {
   url: 'URL',
   format: 'Format',
   formats: { '': 'Automatic', event: 'Event as JSON', slack: 'Slack', teams: 'Microsoft Teams' },
+  environments: 'Only these environments',
+  namespaces: 'Only these namespaces',
+  all: 'All',
   receives: 'Events',
   noEvents: 'Select at least one event.',
   events: {

@@ -9,6 +9,7 @@ import { ListScreen } from '../../../dashboard/components/list-screen.tsx'
 import { SecretDialog } from '../../../dashboard/components/secret-dialog.tsx'
 import { Ago } from '../../../dashboard/components/time.tsx'
 import { texts } from '../../../dashboard/texts.ts'
+import { describeScope } from '../describe-scope.ts'
 import type { ListedWebhook } from '../schemas.ts'
 import { Deliveries, send } from './deliveries.tsx'
 import { webhookTexts } from './texts.ts'
@@ -19,7 +20,14 @@ const t = webhookTexts
 function NewWebhook({ onClose }: { readonly onClose: () => void }) {
   const [secret, setSecret] = useState<string>()
   async function create(text: (name: string) => string, form: FormData): Promise<void> {
-    const body = { url: text('url'), events: form.getAll('events'), format: text('format') || undefined }
+    const readNames = (field: string) => text(field).match(/[^\s,]+/g) ?? undefined
+    const body = {
+      url: text('url'),
+      events: form.getAll('events'),
+      format: text('format') || undefined,
+      environments: readNames('environments'),
+      namespaces: readNames('namespaces'),
+    }
     if (body.events.length === 0) throw new Error(t.noEvents)
     setSecret((await ask<{ secret: string }>('/hooks', { method: 'POST', body, warnings: 'toast' })).body.secret)
   }
@@ -28,6 +36,10 @@ function NewWebhook({ onClose }: { readonly onClose: () => void }) {
     <FormDialog heading={t.create} action={t.createNow} onSubmit={create} onClose={onClose}>
       <TextField label={t.url} name="url" type="url" required placeholder="https://ci.example/flags" />
       <SelectField label={t.format} name="format" options={t.formats} />
+      <div class="fields">
+        <TextField label={t.environments} name="environments" placeholder={t.all} />
+        <TextField label={t.namespaces} name="namespaces" placeholder={t.all} />
+      </div>
       <fieldset class="form">
         <legend>{t.receives}</legend>
         {Object.entries(t.events).map(([name, label], index) => (
@@ -92,7 +104,8 @@ function WebhookTable({ items, onRemove }: WebhookTableProps) {
         items={items}
         columns={{
           [t.url]: ({ url }) => url,
-          [t.receives]: ({ events }) => events.map((event) => t.events[event]).join(', '),
+          [t.receives]: ({ events, ...scope }) =>
+            events.map((event) => t.events[event]).join(', ') + describeScope(scope),
           [t.state]: (webhook) => <State hook={webhook} />,
           [texts.apiKeys.made]: ({ createdAt, createdBy }) => <Ago at={createdAt} by={createdBy} />,
         }}
