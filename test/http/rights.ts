@@ -279,6 +279,7 @@ export const rights: readonly Right[] = [
       'POST /users/remove': none,
       'POST /segments': none,
       'POST /segments/:key/history/:version/reason': ['user ids', 'descriptions'],
+      'POST /segments/:key/promote': none,
       'POST /segments/:key/rollback': ['user ids', 'descriptions'],
       'POST /segments/:key/users': ['user ids', 'descriptions'],
       'PUT /environments/:environment': none,

@@ -1,5 +1,6 @@
 import { renamedTo } from '../../src/evaluation/model/former-key.ts'
-import type { Evaluation, Flag } from '../../src/evaluation/model/model.ts'
+import type { Evaluation, Flag, Segment } from '../../src/evaluation/model/model.ts'
+import { findReferencedSegments } from '../../src/evaluation/model/referenced-segments.ts'
 import type { Ruleset } from '../../src/evaluation/ruleset/ruleset.ts'
 import { contexts, environments, namespaces } from '../support/generators/names.ts'
 
@@ -13,6 +14,8 @@ export interface Place {
 /** What a flag serves in an environment. */
 export interface Served extends Place {
   readonly flag: Flag
+  /** The segments that its rules lead to, even while it is off. */
+  readonly segments: readonly (Segment | undefined)[]
   /** One for each of the fixed contexts. */
   readonly evaluations: readonly Evaluation[]
 }
@@ -43,7 +46,16 @@ export function stateOf(ruleset: Ruleset, atMs: number): State {
         const compiled = ruleset.find(namespace, environment, key)
         if (!compiled) continue
         const evaluations = contexts.map((context) => compiled.evaluate(context, atMs))
-        served.set(placeOf({ namespace, environment, key }), { namespace, environment, key, flag, evaluations })
+        const read = (name: string) => ruleset.segment(namespace, name)
+        const segments = [...findReferencedSegments([flag], environment, read)].map(read)
+        served.set(placeOf({ namespace, environment, key }), {
+          namespace,
+          environment,
+          key,
+          flag,
+          segments,
+          evaluations,
+        })
       }
     }
   }

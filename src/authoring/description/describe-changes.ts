@@ -7,6 +7,8 @@ import type {
   Serve,
   SwitchStep,
 } from '../../evaluation/model/model.ts'
+import { describeSegmentKey, parseOverrideKey } from '../../evaluation/model/override-keys.ts'
+import { flagReferences } from '../../evaluation/model/references.ts'
 import { sameJson } from '../../evaluation/model/values/same-json.ts'
 import { changedParts, partsOf, placeOf } from '../edits/parts.ts'
 import { listChangedFields } from './changed-fields.ts'
@@ -72,6 +74,7 @@ function linesOf(name: string, before: unknown, after: unknown, time: TimeText):
   let lines: Lines
   try {
     lines = name === 'rules' ? changedRules(before, after, time) : changedLines(name, before, after, time)
+    if (name === 'rules' && lines.removed.length + lines.added.length === 0) lines = describeRepointing(before, after)
   } catch {
     // Drafts on the page can have any structure.
     lines = { removed: [], added: [] }
@@ -84,6 +87,18 @@ function linesOf(name: string, before: unknown, after: unknown, time: TimeText):
   }
   const json = (value: unknown) => (value === undefined ? [] : [valueText(value)])
   return { removed: json(before), added: json(after) }
+}
+
+/** A rule reads the same whether it uses a shared segment or its override, so this spells out the difference. */
+function describeRepointing(before: unknown, after: unknown): Lines {
+  const listKeys = (rules: unknown) => new Set(flagReferences({ rules: rules as readonly Rule[] }).segments.keys())
+  const describeOnly = (own: unknown, other: unknown) =>
+    [...listKeys(own)]
+      .filter((key) => !listKeys(other).has(key))
+      .map((key) =>
+        parseOverrideKey(key) ? `override of segment ${describeSegmentKey(key)}` : `shared segment ${key}`,
+      )
+  return { removed: describeOnly(before, after), added: describeOnly(after, before) }
 }
 
 function changedLines(name: string, before: unknown, after: unknown, time: TimeText): Lines {

@@ -2,7 +2,7 @@ import { isObject } from '../../base/is-object.ts'
 import { settingsIn } from '../../evaluation/model/effective-settings.ts'
 import type { FlagDefinition } from '../../evaluation/model/model.ts'
 import { sameJson } from '../../evaluation/model/values/same-json.ts'
-import { pickVariationsInEffect } from './variations-in-effect.ts'
+import { pickVariationsInEffect, restartsEvidence } from './variations-in-effect.ts'
 
 /** Properties that all environments share and that affect evaluations. */
 const shared = ['type', 'metadata', 'availableTo', 'experiment'] as const satisfies readonly (keyof FlagDefinition)[]
@@ -27,6 +27,7 @@ function changesVariations(before: FlagDefinition, after: FlagDefinition, enviro
   // A draft from the JSON editor can lack its variations.
   return (
     !isObject(after.variations) ||
+    restartsEvidence(before, after, environment) ||
     !sameJson(pickVariationsInEffect(before, environment), pickVariationsInEffect(after, environment))
   )
 }

@@ -1,4 +1,3 @@
-import { ownSettings } from '../../evaluation/model/environment-view.ts'
 import type { Condition, FlagDefinition, Rule, SegmentDefinition, Targeting } from '../../evaluation/model/model.ts'
 import { toSharedKey } from '../../evaluation/model/override-keys.ts'
 import { sameJson } from '../../evaluation/model/values/same-json.ts'
@@ -25,12 +24,12 @@ export function unlinkOverrides<T extends Pick<Targeting, 'rules'> & Pick<Segmen
   return holder.if ? { ...holder, if: repointCondition(holder.if, toSharedKey) } : holder
 }
 
-/** Unlinks every environment. Rules that only exist because of a link are inherited again, unless `file` has them. */
-export function unlinkFlag(flag: FlagDefinition, file: FlagDefinition): FlagDefinition {
+/** Unlinks every environment. Rules that only exist because of a link are inherited again. */
+export function unlinkFlag(flag: FlagDefinition, hasOwnRules: (environment: string) => boolean): FlagDefinition {
   return Object.entries(flag.environments ?? {}).reduce((result, [name, own]) => {
     const { rules } = unlinkOverrides(own)
     if (sameJson(rules, own.rules)) return result
-    const inherits = !ownSettings(file.environments, name).rules && sameJson(rules, flag.rules)
+    const inherits = !hasOwnRules(name) && sameJson(rules, flag.rules)
     return withSettingsIn(result, name, { rules: inherits ? undefined : rules })
   }, flag)
 }

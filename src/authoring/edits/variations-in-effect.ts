@@ -5,11 +5,17 @@ import { isCompared } from '../../evaluation/model/is-compared.ts'
 import type { FlagDefinition, Rollout } from '../../evaluation/model/model.ts'
 import { pendingSteps } from '../../evaluation/model/pending-steps.ts'
 import { findServable, rolloutIn, weightsOf } from '../../evaluation/model/served.ts'
-/** Returns what an environment can notice of a flag's variations, now or after the flag is turned on. */
-export function pickVariationsInEffect(flag: FlagDefinition, environment: string): object {
-  const values = pickProperties(flag.variations, listServable(flag, environment))
-  // Experiments, guards and bandits start counting again whenever the list of names changes.
-  return collectsEvidence(flag, environment) ? { values, names: Object.keys(flag.variations) } : { values }
+import { sameJson } from '../../evaluation/model/values/same-json.ts'
+/** Returns the values that an environment can serve, now or after the flag is turned on. */
+export function pickVariationsInEffect(flag: FlagDefinition, environment: string): FlagDefinition['variations'] {
+  return pickProperties(flag.variations, listServable(flag, environment))
+}
+
+/** Experiments, guards and bandits start counting again whenever the list of variation names changes. */
+export function restartsEvidence(before: FlagDefinition, after: FlagDefinition, environment: string): boolean {
+  return (
+    !sameJson(Object.keys(before.variations), Object.keys(after.variations)) && collectsEvidence(before, environment)
+  )
 }
 
 /** Returns the variations that someone can get in an environment. */

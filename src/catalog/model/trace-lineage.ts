@@ -23,20 +23,22 @@ export function traceLineage(
   nowMs: number,
 ): Lineage | undefined {
   const [kind, environment = ''] = part.split('|')
-  const last =
-    kind === 'targeting' && authorship.parts?.[part] && ruleset.lastWrites(after.namespace, after.key, environment)
+  const last = kind === 'targeting' && ruleset.lastWrites(after.namespace, after.key, environment)
   if (!last) return undefined
-  const { targeting, follows = targeting, began = targeting } = last
+  const { targeting, follows = targeting, began = targeting, edited = targeting } = last
+  if (onlyRepoints(before, after, environment)) return { began, edited }
+  if (!authorship.parts?.[part]) return undefined
   const state = releaseState(before, environment, nowMs)
   const continues =
     (state === 'running' || state === 'suspended') &&
     releaseState(after, environment, nowMs) !== 'paused' &&
     isSamePlan(findRelease(rolloutIn(before, environment)), findRelease(rolloutIn(after, environment)))
-  const [former, next] = [before, after].map((flag) =>
-    unlinkOverrides(pickTargeting(settingsIn(flag, environment).targeting)),
-  )
-  const isRelinked =
-    sameJson(former, next) &&
-    !sameJson(settingsIn(before, environment).targeting.rules, settingsIn(after, environment).targeting.rules)
-  return { follows: authorship.isAutomatic ? follows : undefined, began: continues || isRelinked ? began : undefined }
+  return { follows: authorship.isAutomatic ? follows : undefined, began: continues ? began : undefined }
+}
+
+/** True if an environment's targeting only switches between shared segments and their overrides. */
+function onlyRepoints(before: FlagDefinition, after: FlagDefinition, environment: string): boolean {
+  const former = pickTargeting(settingsIn(before, environment).targeting)
+  const next = pickTargeting(settingsIn(after, environment).targeting)
+  return !sameJson(former.rules, next.rules) && sameJson(unlinkOverrides(former), unlinkOverrides(next))
 }

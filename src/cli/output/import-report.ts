@@ -121,6 +121,11 @@ export function describeReport(report: ImportReport, { columns }: Pick<Terminal,
   ].join('')
 }
 
+/** Lists changes the way a terminal shows them in a plan. */
+export function listPlannedChanges({ changes = [] }: Pick<ImportReport, 'changes'>): string {
+  return changes.map((change) => describeChange(change, listSentences)).join('')
+}
+
 /** Adds a heading for each namespace, unless `default` is the only one. */
 function listByNamespace<Item extends Pick<Change, 'namespace'>>(
   items: readonly Item[],

@@ -10,6 +10,8 @@ export interface Lineage {
   readonly follows?: string | undefined
   /** The stamp of the write that began the running release. Guards keep their evidence while it stays the same. */
   readonly began?: string | undefined
+  /** Set by writes that only repoint segment references: the stamp of the last real edit, from which a step waits. */
+  readonly edited?: string | undefined
 }
 
 /** The envelope of every register value. All schemas use this format, so that older nodes recognize newer values. */
@@ -85,9 +87,19 @@ export function openEnvelope(value: Uint8Array): Envelope | string {
 
 function isEnvelope(json: unknown): json is Envelope {
   if (typeof json !== 'object' || json === null) return false
-  const { schema, birth, ended, by = '', others = '', follows = '', began = '' } = json as Record<string, unknown>
+  const {
+    schema,
+    birth,
+    ended,
+    by = '',
+    others = '',
+    follows = '',
+    began = '',
+    edited = '',
+  } = json as Record<string, unknown>
   return (
-    Number.isInteger(schema) && [birth, ended, by, others, follows, began].every((text) => typeof text === 'string')
+    Number.isInteger(schema) &&
+    [birth, ended, by, others, follows, began, edited].every((text) => typeof text === 'string')
   )
 }
 

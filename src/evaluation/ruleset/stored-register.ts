@@ -74,7 +74,10 @@ export class StoredRegister<Data> {
     this.others = opened?.others && sharedText(opened.others)
     this.seen = opened?.written === undefined ? seen : ''
     this.ends = Array.isArray(opened?.ends) ? (opened.ends.length === 0 ? none : opened.ends) : undefined
-    this.lineage = opened?.follows || opened?.began ? { follows: opened.follows, began: opened.began } : undefined
+    this.lineage =
+      opened?.follows || opened?.began
+        ? { follows: opened.follows, began: opened.began, edited: opened.edited }
+        : undefined
     this.notice = kept === undefined ? '' : newer
     this.#data = newer === '' ? sharedIfCommon(opened && unpackData(opened)) : kept
     if (typeof envelope === 'string') this.#broken = envelope

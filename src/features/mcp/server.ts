@@ -11,7 +11,7 @@ import { findStaleFlags } from './tools/find-stale-flags.ts'
 import { getFlag } from './tools/get-flag.ts'
 import { listChanges } from './tools/list-changes.ts'
 import { previewChange } from './tools/preview-change.ts'
-import { changeSegment, getSegment, promoteSegment } from './tools/segments.ts'
+import { changeSegment, getSegment } from './tools/segments.ts'
 import { startRollout } from './tools/start-rollout.ts'
 import { runWritingTool } from './write.ts'
 
@@ -27,7 +27,6 @@ const tools: readonly Tool[] = [
   listChanges,
   getSegment,
   changeSegment,
-  promoteSegment,
 ]
 
 /** Contains no text of users, because agents follow it. */

@@ -36,16 +36,18 @@ const reading = {
   preview_change: { ...flag, patch: { enabled: false } },
   find_stale_flags: {},
   list_changes: {},
+  get_segment: { key: 'beta', environment: 'staging' },
 }
 const writing = {
   create_flag: { key: 'old-checkout', description: 'The page before the new one', reason },
   change_flag: { ...flag, patch: { enabled: true }, environment: 'staging', reason },
   start_rollout: { ...flag, percentage: 10, environment: 'staging', reason },
+  change_segment: { key: 'beta', add: ['bob'], environment: 'staging', reason },
 }
 const tools = { ...reading, ...writing }
 const forAll = (names: object, outcome: string) => Object.fromEntries(Object.keys(names).map((name) => [name, outcome]))
 
-test.each(protocols)('clients of protocol %s see nine small tools with all hints', async (protocol) => {
+test.each(protocols)('clients of protocol %s see eleven small tools with all hints', async (protocol) => {
   const { client } = await connect(await createBed(), adminKey, { protocol })
   // The client would subscribe to changes, which a node refuses.
   expect(client.getServerCapabilities()).toMatchObject({ tools: { listChanged: false } })
@@ -54,7 +56,7 @@ test.each(protocols)('clients of protocol %s see nine small tools with all hints
   expect(JSON.stringify(listed).length).toBeLessThan(8_000)
   for (const { name, title, annotations } of listed) {
     const readOnlyHint = name in reading
-    const destructiveHint = ['change_flag', 'start_rollout'].includes(name)
+    const destructiveHint = ['change_flag', 'start_rollout', 'change_segment'].includes(name)
     expect([title, annotations]).toEqual([expect.any(String), { readOnlyHint, destructiveHint, openWorldHint: false }])
   }
 })
@@ -71,6 +73,7 @@ test.each([
   ],
 ] as const)('a key with the role %s has the rights of the API in each tool', heavy, async (_, key, expected) => {
   const bed = await createBed()
+  await bed.as(adminKey, 'PUT', '/segments/beta?environment=staging', { included: ['ann'] })
   const agent = await connect(bed, await bed.makeKey(key), { answer: () => ({ action: 'decline' }) })
   const outcomes: Record<string, string> = {}
   for (const [name, input] of Object.entries(tools)) {
@@ -308,4 +311,16 @@ test.each([
   expect((await agent.use(tool, { ...flag, ...input, reason, version })).json.code).toBe('VERSION_MISMATCH')
   const { json } = await agent.use(tool, { ...flag, ...input, reason })
   for (const text of [agent.questions.at(-1), json.override]) expect(text).toMatch(/overrides a kill switch.*errors/)
+})
+
+test('an agent changes a segment in staging and promotes it, each after a confirmation', async () => {
+  const bed = await createBed()
+  await bed.as(adminKey, 'PUT', '/segments/beta', { included: ['ann'] })
+  const agent = await connect(bed, adminKey, { answer: () => ({ action: 'accept', content: { flag: 'beta' } }) })
+  const readShared = async () => (await agent.use('get_segment', { key: 'beta' })).json.included
+  await agent.use('change_segment', writing.change_segment)
+  expect(await readShared()).toEqual(['ann'])
+  await agent.use('change_segment', { key: 'beta', environment: 'staging', promoteTo: 'default', reason })
+  expect(await readShared()).toEqual(['ann', 'bob'])
+  expect(agent.questions).toHaveLength(2)
 })

@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from 'node:util'
 import { completeSettings } from '../../../src/authoring/edits/copy-settings.ts'
+import { hasSameMembers } from '../../../src/catalog/overrides/has-same-members.ts'
 import { declaredEnvironments } from '../../../src/catalog/writes/declared-environments.ts'
 import { renamedTo } from '../../../src/evaluation/model/former-key.ts'
 import type { FlagDefinition } from '../../../src/evaluation/model/model.ts'
@@ -13,12 +14,18 @@ export function* checkDormantSettings({ world, step: { effect }, before, after }
     ? [effect.environment]
     : definitions?.flatMap(({ environments = {} }) => ['default', ...Object.keys(environments)])
   if (!named) return
-  for (const [place, { flag, environment }] of before.served) {
+  for (const [place, { flag, environment, segments }] of before.served) {
     const next = after.served.get(place)?.flag
     const mayInherit = named.includes('default') && !declared.includes(environment)
     if (!next || renamedTo(flag) || named.includes(environment) || mayInherit) continue
     const [earlier, later] = [flag, next].map((one) => completeSettings(one, environment))
     if (!isDeepStrictEqual(earlier, later))
       yield `changed dormant settings: ${place} ${JSON.stringify([earlier, later])}`
+    const nextSegments = after.served.get(place)?.segments ?? []
+    if (
+      !named.includes('default') &&
+      !segments.every((one, index) => one === nextSegments[index] || hasSameMembers(one, nextSegments[index]))
+    )
+      yield `changed the segments of another environment: ${place}`
   }
 }

@@ -235,6 +235,21 @@ const bulkCommands: Generators = {
   ),
   'segments set': settingSegment('segments', 'set'),
   segment: settingSegment('segment'),
+  'segments promote': steps(
+    { ...common, key: segmentKey, environment: otherEnvironment, to: sometimes(otherEnvironment), users: someUsers },
+    ({ key, environment, to, users, ...drawn }) => [
+      write(drawn, ['segments', 'set', key, '--add', ...users, '-e', environment], {
+        segments: [key],
+        environment,
+        users,
+      }),
+      write(
+        drawn,
+        ['segments', 'promote', key, '-e', environment, ...option('--to', to)],
+        defined({ segments: [key], environment: to }),
+      ),
+    ],
+  ),
   // A step of a pipeline that fails leaves an empty file, which says nothing about its flags.
   apply: steps(
     {

@@ -303,6 +303,38 @@ const segmentRequests: Generators = {
   ),
 }
 
+const inOverride = { ...common, key: segmentKey, environment: otherEnvironment, add: someUsers }
+type InOverride = Common & { readonly key: string; readonly environment: string; readonly add: readonly string[] }
+
+function editOverride({ key, environment, add, ...drawn }: InOverride): Request {
+  const effect = { ...inSegment(drawn, key), environment, users: add }
+  return write(drawn, `POST /segments/${key}/users`, { query: { environment }, body: { add }, effect })
+}
+
+/** Creates an override, and then replaces, discards or promotes it. */
+const overrideRequests: Generators = {
+  'POST /segments/{key}/promote': fc.oneof(
+    steps({ ...inOverride, to: sometimes(otherEnvironment) }, ({ to, ...drawn }) => [
+      editOverride(drawn),
+      write(drawn, `POST /segments/${drawn.key}/promote`, {
+        query: defined({ environment: drawn.environment, to }),
+        effect: defined({ ...inSegment(drawn, drawn.key), environment: to }),
+      }),
+    ]),
+    steps(
+      { ...inOverride, body: segmentKey.chain(segment), method: fc.constantFrom('PUT', 'PUT', 'DELETE') },
+      ({ body, method, ...drawn }) => [
+        editOverride({ ...drawn, key: body.key }),
+        write(drawn, `${method} /segments/${body.key}`, {
+          query: { environment: drawn.environment },
+          body: method === 'PUT' ? body : undefined,
+          effect: { ...inSegment(drawn, body.key), environment: drawn.environment },
+        }),
+      ],
+    ),
+  ),
+}
+
 const inEnvironment = { ...administrative, environment }
 
 const policyRequests: Generators = {
@@ -387,6 +419,7 @@ const accessRequests: Generators = {
 export const rulesetRequests: Generators = {
   ...flagRequests,
   ...segmentRequests,
+  ...overrideRequests,
   ...historyRequests('flags', flagKey),
   ...historyRequests('segments', segmentKey),
 }

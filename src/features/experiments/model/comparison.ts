@@ -94,9 +94,9 @@ export function stepIn(
   const rollout = rolloutIn(flag, environment)
   if (!rollout?.waitingSteps || pendingSteps(rollout, 0).length === 0) return undefined
   const owner = environmentsWith(flag, 'fallthrough').includes(environment) ? environment : defaultEnvironment
-  const { key, switch: switched = '', targeting = '' } = originOf(flag, owner)
-  const startMs = wallMsOf(switched > targeting ? switched : targeting)
-  const counted = comparison('step', { ...flag, key }, [owner, 'step', switched, targeting], [], sha256)
+  const { key, switch: switched = '', targeting = '', edited = targeting } = originOf(flag, owner)
+  const startMs = wallMsOf(switched > edited ? switched : edited)
+  const counted = comparison('step', { ...flag, key }, [owner, 'step', switched, edited], [], sha256)
   return { ...counted, steps: rollout.waitingSteps, owner, startMs }
 }
 

@@ -1,7 +1,8 @@
 import { z } from 'zod'
 import { defaultEnvironment } from '../../../evaluation/model/effective-settings.ts'
-import { segmentPath } from '../api.ts'
+import { type AgentApi, type AgentRequest, ApiRejection, segmentPath } from '../api.ts'
 import { commandText } from '../command-text.ts'
+import type { PlannedWrite } from '../confirmation.ts'
 import { namespace, readingTool, reason, writingTool } from '../tool.ts'
 
 const key = z.string().describe('Segment key')
@@ -19,10 +20,28 @@ export const getSegment = readingTool({
 export const changeSegment = writingTool({
   name: 'change_segment',
   title: 'Change a segment',
-  description: "Adds and removes users in one environment's override. default changes the shared segment.",
-  input: z.strictObject({ key, add: users, remove: users, namespace, environment: z.string(), reason }),
-  async plan({ key, add = [], remove = [], ...query }) {
+  description:
+    "Adds and removes users in an environment's override, or promotes it. The environment default is the shared segment.",
+  input: z.strictObject({
+    key,
+    add: users,
+    remove: users,
+    promoteTo: z.string().optional(),
+    namespace,
+    environment: z.string(),
+    reason,
+  }),
+  async plan({ key, add = [], remove = [], promoteTo, ...query }, api) {
     const words = [...add.map((user) => `--add=${user}`), ...remove.map((user) => `--remove=${user}`)]
+    if (promoteTo !== undefined) {
+      if (words.length > 0)
+        throw new ApiRejection({
+          status: 400,
+          code: 'MALFORMED',
+          detail: 'Change the users first, and promote in a second call.',
+        })
+      return planPromotion(key, { ...query, to: promoteTo }, api)
+    }
     return {
       kind: 'segment',
       flag: key,
@@ -33,23 +52,21 @@ export const changeSegment = writingTool({
   },
 })
 
-export const promoteSegment = writingTool({
-  name: 'promote_segment',
-  title: 'Promote a segment',
-  description: "Makes an environment's override the shared segment, or copies it to the environment `to`.",
-  input: z.strictObject({ key, namespace, environment: z.string(), to: z.string().optional(), reason }),
-  async plan({ key, ...query }, api) {
-    const { namespace, environment, to } = query
-    const { version } = await api.request({ method: 'GET', path: segmentPath(key), query: { namespace, environment } })
-    return {
-      kind: 'segment',
-      flag: key,
-      effect: `Promote the segment ${key} from ${environment} to ${describeTarget(to)}`,
-      request: { method: 'POST', path: `${segmentPath(key)}/promote`, query, body: {}, ifMatch: String(version) },
-      command: commandText(['segments', 'promote', key], query),
-    }
-  },
-})
+async function planPromotion(
+  key: string,
+  query: NonNullable<AgentRequest['query']>,
+  api: AgentApi,
+): Promise<PlannedWrite> {
+  const { namespace, environment, to } = query
+  const { version } = await api.request({ method: 'GET', path: segmentPath(key), query: { namespace, environment } })
+  return {
+    kind: 'segment',
+    flag: key,
+    effect: `Promote the segment ${key} from ${environment} to ${describeTarget(to)}`,
+    request: { method: 'POST', path: `${segmentPath(key)}/promote`, query, body: {}, ifMatch: String(version) },
+    command: commandText(['segments', 'promote', key], query),
+  }
+}
 
 function describeTarget(environment = defaultEnvironment): string {
   return environment === defaultEnvironment ? 'all environments without an override' : environment

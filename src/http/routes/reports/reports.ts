@@ -1,4 +1,5 @@
 import { z } from 'zod'
+import { unlinkOverrides } from '../../../authoring/edits/repoint-segments.ts'
 import { confinedToMax, reportedChangesMax } from '../../../base/limits.ts'
 import { nodeTime } from '../../../base/node-time.ts'
 import { mapInSteps } from '../../../base/pauses/steps.ts'
@@ -115,7 +116,7 @@ interface Comparison {
 }
 
 function compare(flag: Flag, environments: readonly string[], nowMs: number): Comparison {
-  const views = environments.map((environment) => inEnvironment(flag, environment))
+  const views = environments.map((environment) => unlinkOverrides(inEnvironment(flag, environment)))
   const own = environments.map((environment) => ownSettings(flag.environments, environment))
   const switches = environments.map((environment) => settingsIn(flag, environment))
   const isOn = switches.map((one) => isOnAt(one, nowMs))
