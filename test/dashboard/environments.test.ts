@@ -24,6 +24,7 @@ test('a change affects the environments that inherit it, and no others', () => {
     namespace: 'default',
     type: 'boolean',
     variations: { on: true, off: false },
+    offVariation: 'off',
     enabled: false,
     environments: { staging: { enabled: false } },
   }
@@ -32,6 +33,7 @@ test('a change affects the environments that inherit it, and no others', () => {
   const staging = { ...flag, environments: { staging: { enabled: true } } }
   expect(environmentsAffected(flag, staging, known)).toEqual(['staging'])
   expect(environmentsAffected(flag, { ...flag, variations: { on: true, off: null } }, known)).toEqual(known)
+  expect(environmentsAffected(flag, { ...flag, variations: { ...flag.variations, spare: true } }, known)).toEqual([])
   expect(environmentsAffected(flag, { ...flag, owner: 'payments' }, known)).toEqual([])
 })
 

@@ -37,6 +37,7 @@ export const fixed: Readonly<Record<string, Sent>> = {
   'POST /ofrep/v1/evaluate/flags/*': evaluating,
   'POST /ofrep/v1/evaluate/flags/:key': evaluating,
   'POST /segments': { body: { key: 'new' } },
+  'POST /segments/:key/promote': { query: 'environment=staging' },
   'POST /segments/:key/users': { body: { add: ['another'] } },
   'POST /track': { body: { events: [{ event: 'buy', context }] } },
   'PATCH /flags': { body: {} },

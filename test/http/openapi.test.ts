@@ -51,7 +51,18 @@ const ofrep = { context: { targetingKey: 'u' } }
  */
 const calls: readonly (readonly [operation: string, ...calls: Call[]])[] = [
   ['POST /segments', { body: { key: 's', included: ['u1'], if: { attribute: 'a', op: 'exists' } } }],
-  ['PUT /segments/{key}', { key: 's', body: { excluded: ['u2'] } }, { key: 't', body: {} }],
+  [
+    'PUT /segments/{key}',
+    { key: 's', body: { excluded: ['u2'] } },
+    { key: 't', body: {} },
+    { key: 't', query: 'environment=qa', body: {} },
+  ],
+  [
+    'POST /segments/{key}/promote',
+    { key: 't', query: 'environment=qa&dryRun=true' },
+    { key: 't', query: 'environment=qa' },
+    { key: 't', query: 'environment=qa', status: 404 },
+  ],
   ['PATCH /segments/{key}', { key: 's', body: { description: 'x' } }, { key: 's', body: [], status: 400 }],
   ['POST /segments/{key}/users', { key: 's', body: { add: ['u3'] } }, { key: 's', body: [], status: 400 }],
   ['GET /segments', {}, { query: 'limit=0', status: 400 }],

@@ -18,7 +18,8 @@ const weights = [
   { variation: 'on', weight: 1_000 },
   { variation: 'off', weight: 9_000 },
 ]
-const guards = [{ event: 'error', against: 'off' }]
+// biome-ignore lint/suspicious/noThenProperty: The API calls a guard's action `then`.
+const guards = [{ event: 'error', against: 'off', then: 'pause' }]
 const waitingSteps = { variation: 'on', percentages: [10, 50, 100], everyMs: 600_000, minUsers: 100 }
 const staging = '/segments/beta?environment=staging'
 const promote = '/segments/beta/promote?environment=staging'
@@ -213,8 +214,8 @@ describe('LaunchDarkly imports', () => {
 
   test('a whole project gets overrides', async () => {
     const { send, served } = await createNode()
-    await send('POST', '/import', { environments: files })
-    expect(await send('POST', '/import', { environments: files })).toMatchObject({
+    await send('POST', '/import', { environments: files, descriptions: {} })
+    expect(await send('POST', '/import', { environments: files, descriptions: {} })).toMatchObject({
       flags: { unchanged: 1 },
       segments: { updated: 0 },
     })

@@ -3,7 +3,7 @@ import { isInitialized } from '../../src/catalog/writes/declared-environments.ts
 import { commandLines, readingCommandLine, rulesetCommandLines } from '../support/generators/command-lines.ts'
 import { furtherCommandLines } from '../support/generators/further-options.ts'
 import { environments } from '../support/generators/names.ts'
-import { requests, rulesetRequests } from '../support/generators/requests.ts'
+import { overrideRequests, requests, rulesetRequests } from '../support/generators/requests.ts'
 import type { CommandLine } from '../support/generators/steps.ts'
 import { describeStep, type Generators, type Step } from '../support/generators/steps.ts'
 import { checkClients } from './checks/clients.ts'
@@ -175,6 +175,7 @@ export const command: fc.Arbitrary<Command> = fc.noBias(
     { weight: 6, arbitrary: commandsOf({ ...requests, ...commandLines }) },
     { weight: 3, arbitrary: commandsOf(furtherCommandLines) },
     { weight: 1, arbitrary: commandsOf({ alert: requests['POST /alerts/{secret}'] as Generators[string] }) },
+    { weight: 2, arbitrary: commandsOf(overrideRequests) },
     { weight: 1, arbitrary: commandsOf({ reading: readingCommandLine }) },
     {
       weight: 1,

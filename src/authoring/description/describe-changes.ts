@@ -74,7 +74,7 @@ function linesOf(name: string, before: unknown, after: unknown, time: TimeText):
   let lines: Lines
   try {
     lines = name === 'rules' ? changedRules(before, after, time) : changedLines(name, before, after, time)
-    if (name === 'rules' && lines.removed.length + lines.added.length === 0) lines = describeRepointing(before, after)
+    if (name === 'rules' && sameJson(lines.removed, lines.added)) lines = describeRepointing(before, after) ?? lines
   } catch {
     // Drafts on the page can have any structure.
     lines = { removed: [], added: [] }
@@ -90,7 +90,7 @@ function linesOf(name: string, before: unknown, after: unknown, time: TimeText):
 }
 
 /** A rule reads the same whether it uses a shared segment or its override, so this spells out the difference. */
-function describeRepointing(before: unknown, after: unknown): Lines {
+function describeRepointing(before: unknown, after: unknown): Lines | undefined {
   const listKeys = (rules: unknown) => new Set(flagReferences({ rules: rules as readonly Rule[] }).segments.keys())
   const describeOnly = (own: unknown, other: unknown) =>
     [...listKeys(own)]
@@ -98,7 +98,8 @@ function describeRepointing(before: unknown, after: unknown): Lines {
       .map((key) =>
         parseOverrideKey(key) ? `override of segment ${describeSegmentKey(key)}` : `shared segment ${key}`,
       )
-  return { removed: describeOnly(before, after), added: describeOnly(after, before) }
+  const [removed, added] = [describeOnly(before, after), describeOnly(after, before)]
+  return added.length > 0 ? { removed, added } : undefined
 }
 
 function changedLines(name: string, before: unknown, after: unknown, time: TimeText): Lines {

@@ -15,19 +15,25 @@ export function environmentsAffected(
   before: FlagDefinition,
   after: FlagDefinition,
   known: readonly string[],
+  nowMs?: number,
 ): readonly string[] {
   if (shared.some((name) => !sameJson(before[name], after[name]))) return known
   return known.filter(
-    (name) => !sameJson(inForce(before, name), inForce(after, name)) || changesVariations(before, after, name),
+    (name) => !sameJson(inForce(before, name), inForce(after, name)) || changesVariations(before, after, name, nowMs),
   )
 }
 
-function changesVariations(before: FlagDefinition, after: FlagDefinition, environment: string): boolean {
+function changesVariations(
+  before: FlagDefinition,
+  after: FlagDefinition,
+  environment: string,
+  nowMs?: number,
+): boolean {
   if (sameJson(before.variations, after.variations)) return false
   // A draft from the JSON editor can lack its variations.
   return (
     !isObject(after.variations) ||
-    restartsEvidence(before, after, environment) ||
+    restartsEvidence(before, after, environment, nowMs) ||
     !sameJson(pickVariationsInEffect(before, environment), pickVariationsInEffect(after, environment))
   )
 }

@@ -1,4 +1,3 @@
-import { clusterNow } from '../../base/cluster-clock.ts'
 import { settingsIn } from '../../evaluation/model/effective-settings.ts'
 import { pickProperties } from '../../evaluation/model/flag-properties.ts'
 import { isCompared } from '../../evaluation/model/is-compared.ts'
@@ -11,10 +10,19 @@ export function pickVariationsInEffect(flag: FlagDefinition, environment: string
   return pickProperties(flag.variations, listServable(flag, environment))
 }
 
-/** Experiments, guards and bandits start counting again whenever the list of variation names changes. */
-export function restartsEvidence(before: FlagDefinition, after: FlagDefinition, environment: string): boolean {
+/**
+ * Experiments, guards and bandits start counting again whenever the list of variation names changes. Without `nowMs`,
+ * every guarded schedule counts as still running.
+ */
+export function restartsEvidence(
+  before: FlagDefinition,
+  after: FlagDefinition,
+  environment: string,
+  nowMs = 0,
+): boolean {
   return (
-    !sameJson(Object.keys(before.variations), Object.keys(after.variations)) && collectsEvidence(before, environment)
+    !sameJson(Object.keys(before.variations), Object.keys(after.variations)) &&
+    collectsEvidence(before, environment, nowMs)
   )
 }
 
@@ -28,11 +36,10 @@ export function hasExperiment(flag: FlagDefinition, environment: string): boolea
   return flag.experiment !== undefined && listRollouts(flag, environment).length > 0
 }
 
-function collectsEvidence(flag: FlagDefinition, environment: string): boolean {
+function collectsEvidence(flag: FlagDefinition, environment: string, nowMs: number): boolean {
   if (hasExperiment(flag, environment)) return true
   const rollout = rolloutIn(flag, environment)
   if (!rollout || !isCompared(rollout, undefined)) return false
-  const nowMs = clusterNow()
   const isSplit = weightsOf({ rollout }, nowMs).filter(({ weight }) => weight > 0).length > 1
   return isSplit || rollout.bandit !== undefined || pendingSteps(rollout, nowMs).length > 0
 }

@@ -164,7 +164,7 @@ export class WritePolicies {
     return (change) =>
       policy
         .restrictions(change.namespace)
-        .filter((one) => affects(change, one.environment, isUsedIn(one), change.turnsOff))
+        .filter((one) => affects(change, one.environment, isUsedIn(one), change.turnsOff, this.#wallMs()))
         .filter((one) => !onlyPauses(change, one.environment, this.#wallMs()))
   }
 

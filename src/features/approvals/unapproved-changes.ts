@@ -104,7 +104,7 @@ function* unapprovedIn(
     // The log does not say whether a switch-off was requested, so any counts as permitted.
     for (const { environment } of open)
       if (
-        affects(change, environment, () => true, [environment]) &&
+        affects(change, environment, () => true, [environment], Date.parse(entry.at)) &&
         !onlyPauses(change, environment, Date.parse(entry.at))
       )
         found.set(environment, {

@@ -235,7 +235,6 @@ test('relative dates, two attributes of a rollout, a schema and flags for server
   await page.getByLabel('Split by attribute').fill('userId, deviceId')
   await page.getByRole('button', { name: 'Edit: About this flag' }).click()
   await page.getByLabel('Available to').selectOption('Servers only')
-  await page.getByText('Variations', { exact: true }).click()
   const max = page.getByRole('group', { name: 'b' }).getByLabel('max')
   // JSON parsers round the second one.
   for (const wrong of ['ten', '9007199254740993']) {

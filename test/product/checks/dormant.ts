@@ -4,11 +4,15 @@ import { hasSameMembers } from '../../../src/catalog/overrides/has-same-members.
 import { declaredEnvironments } from '../../../src/catalog/writes/declared-environments.ts'
 import { renamedTo } from '../../../src/evaluation/model/former-key.ts'
 import type { FlagDefinition } from '../../../src/evaluation/model/model.ts'
+import { isRequest } from '../../support/generators/steps.ts'
 import type { Transition } from '../transition.ts'
 
 /** Checks that other environments keep even the settings that only take effect after a switch or a schedule. */
-export function* checkDormantSettings({ world, step: { effect }, before, after }: Transition): Iterable<string> {
-  const declared = declaredEnvironments(world.bed.catalog.ruleset)
+export function* checkDormantSettings({ world, step, before, after }: Transition): Iterable<string> {
+  const { effect } = step
+  // Alerts are exempt from the environment rule, so one for `default` reaches all that inherit from it.
+  const isAlert = isRequest(step) && step.path.startsWith('/alerts/')
+  const declared = isAlert ? [] : declaredEnvironments(world.bed.catalog.ruleset)
   const definitions = effect?.result?.definitions as readonly FlagDefinition[] | undefined
   const named = effect?.environment
     ? [effect.environment]

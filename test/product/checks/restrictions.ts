@@ -79,7 +79,8 @@ async function isValid({ driver }: World, read: Request): Promise<boolean> {
 /** Yields the hidden names in a result that the caller has not sent itself. */
 function* leaksOf(step: Step, { out, err }: Outcome): Iterable<string> {
   const { caller } = step
-  const [sent, received] = [describeStep(step), `${out} ${err}`]
+  // Overrides are not secret, because every environment's ruleset includes them.
+  const [sent, received] = [describeStep(step), `${out} ${err}`.replaceAll(/:override:[\w-]+/g, '')]
   const hidden = [
     ...namespaces.filter((name) => !seesNamespace(caller, name)),
     // Every environment inherits from `default`.

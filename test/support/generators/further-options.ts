@@ -23,6 +23,7 @@ const optionsOf: Readonly<Record<string, readonly string[]>> = {
   target: ['--by targetingKey', '--only'],
   hours: ['--days mon-fri', '--time-zone Asia/Tokyo'],
   experiment: ['--control off', '-e staging'],
+  'segments promote': ['--overwrite'],
   user: ['--attribute buyer'],
   'environments create': ['--inherit'],
   apply: ['--three-way', '--three-way --prefer file', '--three-way --prefer cluster'],
@@ -30,7 +31,7 @@ const optionsOf: Readonly<Record<string, readonly string[]>> = {
 }
 
 function withOptions(step: Step, options: string): Step {
-  if (isRequest(step)) return step
+  if (isRequest(step) || (options === '--overwrite' && !step.argv.includes('promote'))) return step
   if (options === '--only')
     return { ...step, argv: [...step.argv, options], effect: { ...step.effect, users: undefined, settings: undefined } }
   const skips = /--skip-invalid|--three-way|--rule|--percentage/.test(options) && step.effect
@@ -38,12 +39,12 @@ function withOptions(step: Step, options: string): Step {
 }
 
 function readingUsers(...command: readonly string[]): fc.Arbitrary<readonly CommandLine[]> {
-  return fc.constantFrom([], ['--column', 'company', '--by', 'company']).map((options) => [
+  return fc.constantFrom<string[]>([], ['--column', 'company', '--by', 'company'], ['-e', 'staging']).map((options) => [
     {
       caller: 'owner',
       argv: [...command, 'testers', '--users', '{{folder}}/users.csv', ...options, '-n', 'shop'],
       files: { 'users.csv': 'user_id,company\nuser-1,acme\nuser-3,globex\n' },
-      effect: { namespace: 'shop', segments: ['testers'] },
+      effect: { namespace: 'shop', segments: ['testers'], ...(options.includes('-e') && { environment: 'staging' }) },
     },
   ])
 }

@@ -312,7 +312,7 @@ function editOverride({ key, environment, add, ...drawn }: InOverride): Request 
 }
 
 /** Creates an override, and then replaces, discards or promotes it. */
-const overrideRequests: Generators = {
+export const overrideRequests: Generators = {
   'POST /segments/{key}/promote': fc.oneof(
     steps({ ...inOverride, to: sometimes(otherEnvironment) }, ({ to, ...drawn }) => [
       editOverride(drawn),

@@ -1,6 +1,6 @@
 import { useState } from 'preact/hooks'
 import { environmentsAffected } from '../../../authoring/edits/affected.ts'
-import { forkVariations, listEditedVariations } from '../../../authoring/edits/fork-variations.ts'
+import { clusterNow } from '../../../base/cluster-clock.ts'
 import { settingsIn } from '../../../evaluation/model/effective-settings.ts'
 import { Problem } from '../../api/client.ts'
 import type { Flag, Warning } from '../../api/types.ts'
@@ -29,6 +29,7 @@ import { flipping } from '../../state/flip.ts'
 import { environment, environments, flags, isProduction } from '../../state/scope.ts'
 import { showWritten } from '../../state/undo.ts'
 import { texts } from '../../texts.ts'
+import { forkVariations, listEditedVariations } from './fork-variations.ts'
 import { MergeDialog } from './merge-dialog.tsx'
 
 const t = texts.save
@@ -54,7 +55,7 @@ function Bar({ draft }: { readonly draft: Draft }) {
   const isFlipping = [...flipping.value.keys()].some((name) => name.startsWith(`${base.key}|`))
   // The verdict on a correction arrives later. Until then, the node validates the save.
   const isRejected = verdict.value?.problem !== undefined && verdict.value.draft === draft
-  const affected = environmentsAffected(base, mine, environments.value)
+  const affected = environmentsAffected(base, mine, environments.value, clusterNow())
   const touchesProduction = affected.some(isProduction)
   const needsMerge = problem instanceof Problem && problem.status === 412
   async function save(): Promise<void> {

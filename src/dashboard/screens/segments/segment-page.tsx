@@ -64,6 +64,7 @@ export function SegmentPage({ name, stored }: SegmentPageProps) {
   /** Counts the edits that have ended, because the fields keep their own text. */
   const [resets, setResets] = useState(0)
   const isOverride = unsaved?.isOverride ?? choice ?? (hasOverride || prefersOverride(reached))
+  const targets = isOverride ? [...reached, ...overriding].filter((one) => one === selected) : reached
   const current = isOverride ? applied : shared
   const edit = unsaved ?? { base: current, mine: current ?? { key: name, included: [] }, isOverride }
 
@@ -109,6 +110,7 @@ export function SegmentPage({ name, stored }: SegmentPageProps) {
             edit={edit}
             isNew={name === undefined}
             isChanged={unsaved !== undefined}
+            isProposed={targets.some((one) => protections.value.has(one))}
             onChange={setUnsaved}
             onDone={reset}
           >
@@ -158,6 +160,8 @@ interface SegmentFormProps {
   readonly edit: Edit
   readonly isNew: boolean
   readonly isChanged: boolean
+  /** True if the edit is expected to need approval. The node decides. */
+  readonly isProposed: boolean
   readonly onChange: (edit: Edit) => void
   /** Called once the edit is saved, proposed or canceled. */
   readonly onDone: () => void
@@ -165,7 +169,7 @@ interface SegmentFormProps {
   readonly children: ComponentChildren
 }
 
-function SegmentForm({ edit, isNew, isChanged, onChange, onDone, children }: SegmentFormProps) {
+function SegmentForm({ edit, isNew, isChanged, isProposed, onChange, onDone, children }: SegmentFormProps) {
   const { base, mine, isOverride, theirs } = edit
   const { key = '' } = mine
   const moveOn = useMoveOn()
@@ -213,7 +217,7 @@ function SegmentForm({ edit, isNew, isChanged, onChange, onDone, children }: Seg
     >
       {children}
       <SegmentFields
-        key={base?.version}
+        key={`${isOverride} ${base?.version}`}
         segment={mine}
         isNew={isNew}
         onChange={(next) => onChange({ ...edit, mine: next })}
@@ -238,7 +242,7 @@ function SegmentForm({ edit, isNew, isChanged, onChange, onDone, children }: Seg
             <span class="grow" />
             <Button onClick={isChanged && !isNew ? onDone : () => moveOn(paths.segments)}>{texts.cancel}</Button>
             <button type="submit" class="btn primary" aria-keyshortcuts="Control+S">
-              {t.save}
+              {isProposed ? texts.proposals.propose : t.save}
             </button>
           </footer>
         </>

@@ -1,5 +1,6 @@
 import type { Command } from 'commander'
-import { parseList } from '../../../base/text/list-text.ts'
+import { hasExperiment } from '../../../authoring/edits/variations-in-effect.ts'
+import { firstNames, parseList } from '../../../base/text/list-text.ts'
 import { CommandError, RejectedError } from '../../../cli/command-error.ts'
 import { pathOf } from '../../../cli/connection/api-client.ts'
 import { DryRunOption } from '../../../cli/connection/dry-run.ts'
@@ -29,7 +30,7 @@ interface ExperimentOptions {
 export function addExperimentCommand(program: Command, start: Start): void {
   const experiment = program
     .command('experiment')
-    .description('show the results of an experiment (A/B test), or start, change or end it')
+    .description('show the results of an experiment (A/B test), or start, change or end it in all environments')
     .argument('<key>', 'flag key')
     .option('--event <names...>', 'start an experiment with the events that you want to increase')
     .option('--control <variation>', 'compare with this variation (default: the off variation)')
@@ -70,6 +71,13 @@ async function changeExperiment(session: Session, flag: Flag, options: Experimen
   )
   const next = { control: control ?? held?.control ?? defaultControl(flag), events: metrics } as Experiment
   const body = JSON.stringify({ experiment: end ? null : next })
+  const others = Object.keys(flag.environments ?? {}).filter(
+    (name) => name !== session.environment && hasExperiment(flag, name),
+  )
+  if (session.environment !== undefined && others.length > 0)
+    session.warn(
+      `all environments share the experiment, so this also ${end ? 'ends' : 'changes'} it in ${firstNames(others, 10)}`,
+    )
   const response = await api.request({ method: 'PATCH', path, query: { namespace, reason }, body })
   const done = end
     ? `Ended the experiment of ${key}`

@@ -26,10 +26,11 @@ export function ServeWinner({ flag, variation, isEarly }: ServeWinnerProps) {
   const [isAsked, setAsked] = useState(false)
   const [wantsToEnd, setEnding] = useState<boolean>()
   const others = listOtherEnvironments(flag)
-  const isEnding = wantsToEnd ?? !others.some(isProduction)
   const name = environment.value
   const affected = environmentsServed(flag, name, { variation })
   const production = affected.filter(isProduction)
+  // By default, the experiment continues if production does not get the winner.
+  const isEnding = wantsToEnd ?? others.filter(isProduction).every((one) => affected.includes(one))
   const patch = { ...patchIn(name, { fallthrough: { variation } }), ...(isEnding && { experiment: null }) }
   async function serve(reason: string): Promise<void> {
     try {

@@ -13,8 +13,14 @@ const everySurroundings: readonly Surroundings[] = [
   { input: 'script', scope: 'profile' },
 ]
 
-/** Earlier releases lack `init`. */
-const { init: _command, 'POST /init': _request, ...released } = { ...requests, ...commandLines }
+/** Earlier releases lack `init` and overrides. */
+const {
+  init: _command,
+  'POST /init': _request,
+  'segments promote': _promote,
+  'POST /segments/{key}/promote': _promotion,
+  ...released
+} = { ...requests, ...commandLines }
 
 /** The generators of the comparison, by operation or command. */
 export const generators: Generators = {

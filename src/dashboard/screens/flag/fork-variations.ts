@@ -1,11 +1,11 @@
-import { isObject } from '../../base/is-object.ts'
-import { pickTargeting, settingsIn } from '../../evaluation/model/effective-settings.ts'
-import { pickProperties, targetingProperties } from '../../evaluation/model/flag-properties.ts'
-import type { FlagDefinition, Json } from '../../evaluation/model/model.ts'
-import { sameJson } from '../../evaluation/model/values/same-json.ts'
-import { withOwnRenamed } from '../warnings/renamed-variations.ts'
-import { listServable } from './variations-in-effect.ts'
-import { withSettingsIn } from './with-settings.ts'
+import { listServable } from '../../../authoring/edits/variations-in-effect.ts'
+import { withSettingsIn } from '../../../authoring/edits/with-settings.ts'
+import { withOwnRenamed } from '../../../authoring/warnings/renamed-variations.ts'
+import { isObject } from '../../../base/is-object.ts'
+import { pickTargeting, settingsIn } from '../../../evaluation/model/effective-settings.ts'
+import { pickProperties, targetingProperties } from '../../../evaluation/model/flag-properties.ts'
+import type { FlagDefinition, Json } from '../../../evaluation/model/model.ts'
+import { sameJson } from '../../../evaluation/model/values/same-json.ts'
 /** Returns the variations whose value an edit changes, of those that an environment serves. */
 export function listEditedVariations(
   before: FlagDefinition,

@@ -15,3 +15,14 @@ test('only an explicit -e creates an override, which can then be promoted', asyn
   expect((await run('segments', 'promote', 'beta')).out).toContain('Promoted beta from staging')
   expect((await run('segments', 'list', 'beta')).out).toContain('bob')
 })
+
+test('ending an experiment with -e names the other environments in which it ends', async () => {
+  const { run } = await createMeshToAsk(0)
+  await run('init', 'staging', 'production', '--yes')
+  await run('create', 'banner')
+  await run('rollout', 'banner', '50', '-e', 'production')
+  await run('experiment', 'banner', '--event', 'buy')
+  expect((await run('experiment', 'banner', '--end', '-e', 'staging', '--dry-run')).err).toContain(
+    'also ends it in production',
+  )
+})
