@@ -102,7 +102,7 @@ async function awaitReceipt(
     const text = describe(reach, awaited, times)
     // The node learns of a later write a moment after the node that has made it.
     const isReplaced = nodesAgainst(reach, awaited.enabled) > 0 && reach.switch?.replacedBy !== undefined
-    const isConfirmed = isComplete(reach, performance.now() - sinceMs)
+    const isConfirmed = isInEffect(reach)
     // The default is shorter than the time that clients get after a restore.
     const isExtended = timeoutMs === defaultTimeoutMs && reach.reconnectingForMs !== undefined
     const isOver = isConfirmed || isReplaced || (performance.now() - sinceMs >= timeoutMs && !isExtended)
@@ -116,13 +116,6 @@ async function awaitReceipt(
     if (isOver) return { reach, text, isConfirmed }
     await delay(askEveryMs)
   }
-}
-
-function isComplete(receipt: Receipt, waitedMs: number): boolean {
-  const { lost } = receipt
-  // Nodes eventually stop counting a client that a proxy has cut off, but that does not confirm the change.
-  if (lost?.lastCutOffMs !== undefined && lost.lastCutOffMs < waitedMs) return false
-  return isInEffect(receipt)
 }
 
 /** Returns the number of nodes that have the change, and at which the switch has the other state. */

@@ -25,11 +25,6 @@ const responseMs = 100
 const reconnectMs = 3_000
 /** The same for a client that was cut off. After failed attempts, SDKs wait for up to 30 seconds. */
 const reconnectLateMs = 35_000
-/**
- * The same for a client that vanished without the goodbye it promised. A proxy's `Retry-After` keeps our clients away
- * for up to 2 minutes. A killed process looks the same, so a longer time would hold up receipts after every crash.
- */
-const vanishedMs = 130_000
 /** Milliseconds for which receipts report a lost client. Without a limit, one crash would show up in them forever. */
 const lostReportedMs = 86_400_000
 /** Milliseconds without an answer to a question, after which a client is probably cut off. */
@@ -101,7 +96,7 @@ export class ConnectedClients {
     return () => {
       if (!this.#streams.delete(stream.id)) return
       const keptMs = this.#returnsLate(stream, program) ? reconnectLateMs : reconnectMs
-      if (id) this.#identified.closed(id, stream, identity && canBeTurnedAway(identity) ? vanishedMs : keptMs)
+      if (id) this.#identified.closed(id, stream, keptMs)
       else this.#keepClosed(stream, program, keptMs)
       this.#settle(stream)
       streams.close(stream)
@@ -140,7 +135,7 @@ export class ConnectedClients {
     if (poll.identity) {
       const id = digestIdentity(poll.identity, pollerOf(poll.description, poll.program))
       if (canBeTurnedAway(poll.identity)) this.#proxied.add(poll.description)
-      this.#identified.polled(id, poll, canBeTurnedAway(poll.identity) ? vanishedMs : 0)
+      this.#identified.polled(id, poll)
       return
     }
     const id = digestOf(poll.id)
@@ -363,7 +358,7 @@ function isInScope(
   return description.namespace === namespace && description.environment === environment
 }
 
-/** Without a proxy, a client that does not reconnect has exited, and must not fail `--wait` after each deployment. */
+/** Without a proxy, a client that does not reconnect has exited. With one, its reconnects may be refused. */
 function canBeTurnedAway({ saysGoodbye = false, isProxied = false }: ClientIdentity): boolean {
   return saysGoodbye && isProxied
 }

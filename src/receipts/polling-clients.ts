@@ -28,8 +28,8 @@ export class PollingClients {
     return performance.now() < this.#unlistedUntilMs
   }
 
-  /** `id` and `program` replace the long names in the poll. The client counts for at least `keptMs`. */
-  add(id: string, program: string, { description, isUnchanged, statedIntervalMs, startedMs }: Poll, keptMs = 0): void {
+  /** `id` and `program` replace the long names in the poll. */
+  add(id: string, program: string, { description, isUnchanged, statedIntervalMs, startedMs }: Poll): void {
     const earlier = this.#clients.get(id)
     const seenMs = performance.now()
     const seenWallMs = Math.floor(nodeTime.wallMs())
@@ -45,7 +45,7 @@ export class PollingClients {
       seenMs,
       currentMs: startedMs,
       everyMs,
-      untilMs: seenMs + Math.max(2 * everyMs, keptMs),
+      untilMs: seenMs + 2 * everyMs,
       seenWallMs,
       unchangedWallMs,
     })

@@ -43,11 +43,15 @@ function createNodes(saysGoodbye = true, isProxied = true, sendsId = true) {
   }
 }
 
-test.each(['open', 'poll'] as const)('a vanished client counts past the longest Retry-After: %s', async (contact) => {
+test.each([
+  ['open', 3_000],
+  ['poll', 10_000],
+] as const)('a process that exits behind a proxy is soon listed as lost: %s', async (contact, keptMs) => {
   const mesh = createNodes()
   mesh[contact](0)?.()
-  expect(await mesh.listAfter(125_000)).toHaveLength(1)
-  expect(await mesh.listAfter(5_000)).toHaveLength(0)
+  expect(await mesh.listAfter(keptMs - 1)).toHaveLength(1)
+  expect(await mesh.listAfter(2)).toHaveLength(0)
+  expect(await mesh.countLostAfter(0)).toBe(1)
 })
 
 describe.each([0, 1] as const)('after contact with node 0, at node %i', (node) => {
@@ -87,7 +91,7 @@ describe.each([0, 1] as const)('after contact with node 0, at node %i', (node) =
     poll(node)
     vi.advanceTimersByTime(200_000)
     close()
-    expect(await listAfter(10_000)).toHaveLength(1)
+    expect(await listAfter(2_000)).toHaveLength(1)
   })
 
   test.each([
