@@ -29,7 +29,7 @@ interface BehindDeps {
 
 /**
  * Returns 503 for the requests that `Readiness` leaves to other nodes. Covers all later routes, and runs before the check
- * of the key, which can be newer too. The fast path and the workers pass their requests on in that time.
+ * of the key, which can be newer too.
  */
 export function rejectWhileBehind(app: App, deps: BehindDeps): void {
   const { node } = deps
@@ -46,13 +46,20 @@ export function rejectWhileBehind(app: App, deps: BehindDeps): void {
   const hook: onRequestHookHandler = (request, reply, done) => {
     if (node.behind() === 'empty')
       addWarning(reply, 'this node is empty, and a seed that does not answer may have the flags')
-    if (node.behind() === null && !node.isYielding()) done()
+    // A Kubernetes Service only checks readiness for new connections, so a busy client would never move.
+    if (node.isYielding()) reply.header('connection', 'close')
+    if (servesEveryone(node)) done()
     else admit(request).then(() => done(), done)
   }
 
   app.addHook('onRoute', (route) => {
     if (needsCurrentData(route)) route.onRequest = [hook, ...[route.onRequest ?? []].flat()]
   })
+}
+
+/** While this is false, the fast path and the workers leave their requests to `rejectWhileBehind`. */
+export function servesEveryone(node: Pick<NodeView, 'behind' | 'isYielding'>): boolean {
+  return node.behind() === null && !node.isYielding()
 }
 
 /** Throws NOT_READY for a request that another node has to take. */

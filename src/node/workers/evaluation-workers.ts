@@ -10,6 +10,7 @@ import type { CatalogCore } from '../../catalog/catalog.ts'
 import type { OutdatedResources } from '../../catalog/visibility/outdated-resources.ts'
 import type { RegisterValue } from '../../evaluation/ruleset/ruleset.ts'
 import type { NodeView } from '../../http/ports.ts'
+import { servesEveryone } from '../../http/reject-while-behind.ts'
 import type { WorkerApi } from '../../http/workers/worker-api.ts'
 import type { Collection } from '../../replica/ports.ts'
 import type { EventCounters, EventExport } from '../telemetry/event-export.ts'
@@ -35,7 +36,7 @@ export interface EvaluationWorkersDeps {
   readonly catalog: Pick<CatalogCore, 'root' | 'keys' | 'onChange' | 'onRegisters'>
   readonly outdated: Pick<OutdatedResources, 'fallbacks'>
   readonly workerApi: WorkerApi
-  readonly node: Pick<NodeView, 'behind' | 'isStale' | 'onStale'>
+  readonly node: Pick<NodeView, 'behind' | 'isStale' | 'isYielding' | 'onStale'>
   readonly events: Pick<EventExport, 'counters'> | undefined
   readonly logger: Logger
 }
@@ -152,7 +153,7 @@ export class EvaluationWorkers {
   #publishState(): void {
     Atomics.store(this.#task.shared, wrongClock, Number(nodeTime.correction !== null))
     Atomics.store(this.#task.shared, stale, Number(this.#deps.node.isStale()))
-    Atomics.store(this.#task.shared, behind, Number(this.#deps.node.behind() !== null))
+    Atomics.store(this.#task.shared, behind, Number(!servesEveryone(this.#deps.node)))
     const headers = this.#deps.workerApi.peerHeaders()
     if (!isDeepStrictEqual(headers, this.#peerHeaders)) this.#tell({ type: 'peers', headers })
     this.#peerHeaders = headers

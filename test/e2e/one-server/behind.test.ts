@@ -29,7 +29,10 @@ test('a node that is cut off serves only direct callers and other proxies, until
   await stream.text()
   for (let i = 0; i < 12; i++) expect((await evaluate(balancer)).body.value).toBe(false)
   for (const headers of [{}, { 'x-forwarded-for': '192.0.2.1' }])
-    expect(await evaluate(node, headers)).toMatchObject({ body: { value: true }, headers: { 'flags-stale': 'true' } })
+    expect(await evaluate(node, headers)).toMatchObject({
+      body: { value: true },
+      headers: { 'flags-stale': 'true', connection: 'close' },
+    })
   expect((await call(node, 'POST', '/flags', { key: 'direct' })).status).toBe(201)
 
   mesh.delayMs = () => 0
