@@ -87,8 +87,10 @@ export function findReasonToYield(own: OwnStanding, other: Claim): Fault | undef
   }
   if (other.dataRank !== own.dataRank) return other.dataRank > own.dataRank ? 'empty' : undefined
   // This node has noticed the end of the partition first, but still lacks the other side's changes.
-  const isRejoining = own.fault === 'catchingUp' && !own.isMinority && own.liveIds.includes(other.id)
-  if (isRejoining && 2 * other.groupSize >= own.groupSize && other.severity < own.severity) return 'catchingUp'
+  const isRejoining = own.fault === 'catchingUp' && !own.isMinority
+  // Peers return one by one, so the node that answers may not be part of this node's group yet.
+  const groupSizeMin = own.liveIds.includes(other.id) ? own.groupSize / 2 : own.groupSize
+  if (isRejoining && other.groupSize >= groupSizeMin && other.severity < own.severity) return 'catchingUp'
   const isLarger = other.groupSize === own.groupSize ? other.highestId > own.highestId : other.groupSize > own.groupSize
   return own.isMinority && isLarger ? 'cutOff' : undefined
 }

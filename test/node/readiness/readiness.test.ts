@@ -160,6 +160,10 @@ test('a node that has just begun to catch up does not outrank the peer whose cha
 
 test.each<[string, Partial<World>]>([
   ['the others have not noticed its return', { claim: group(2) }],
+  [
+    'it has only found the peer that the load balancer does not pick',
+    { live: 1, dead: 1, claim: group(2, { id: '1' }) },
+  ],
   ['its peers are still being checked', { claim: healthy, areChecked: false }],
 ])('a reconnected node stays out while %s', async (_name, change) => {
   const { after } = start()
