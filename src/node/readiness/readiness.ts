@@ -17,6 +17,8 @@ const requestsWhileServing = 2
 const requestsWhileYielding = 10
 /** A healthy node probes this often, because the load balancer may be its only link to a restored cluster. */
 const healthyProbeMs = 10_000
+/** Covers two probes of a healthy node, so that restarting the load balancer raises no warning. */
+const balancerSilenceMs = 22_000
 /** Time between failing the health check and refusing requests, so that a balancer with checks never sees a refusal. */
 const noticeMs = 1_500
 /** A reconnected node resumes serving after this long, even if it could not sync. */
@@ -52,6 +54,8 @@ export class Readiness {
   /** The last time at which a peer's changes reached no other node. */
   #incompleteMs = Number.NEGATIVE_INFINITY
   #probedMs = Number.NEGATIVE_INFINITY
+  /** The last time at which a node of this cluster answered at the load balancer. */
+  #answeredMs = 0
   #hasSynced = false
   #lacksWrites = false
   #isHostRewritten = false
@@ -108,6 +112,15 @@ export class Readiness {
 
   isHostRewritten(): boolean {
     return this.#isHostRewritten
+  }
+
+  /** Warns if probes go unanswered, which would otherwise only show during a partition. */
+  hints(balancerUrl: string | null): readonly string[] {
+    if (balancerUrl === null || this.reason() !== null || this.#clock.since(this.#answeredMs) < balancerSilenceMs)
+      return []
+    return [
+      `this node cannot reach its cluster at ${balancerUrl}, so it would keep serving old flags during a partition: let the nodes connect to the load balancer, or set --balancer-url`,
+    ]
   }
 
   /** Calls `listener` when the node becomes stale, and when it starts to refuse requests. */
@@ -180,6 +193,7 @@ export class Readiness {
     if (!this.#mustProbe()) return undefined
     this.#probedMs = this.#clock.nowMs
     const claims = await Promise.all(Array.from({ length }, askBalancer))
+    if (claims.some((claim) => claim?.id)) this.#answeredMs = this.#clock.nowMs
     // This node may have recovered in the meantime, and another may already be relying on it.
     const own = this.standing()
     // A later restore comes first, so that an old node's answer cannot hide it.

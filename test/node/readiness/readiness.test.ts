@@ -171,3 +171,17 @@ test.each<[string, Partial<World>]>([
   expect(await after({ live: 2, dead: 0, ...change })).toBe(faults.catchingUp.reason)
   expect(await after({}, 10_000)).toBeUndefined()
 })
+
+test.each([
+  ['nothing', undefined],
+  ['another cluster', { ...healthy, id: '' }],
+])('a node warns while %s answers at its public URL', async (_name, claim) => {
+  const { readiness, after } = start()
+  const url = 'https://flags.example.com'
+  await after({ claim }, 15_000)
+  expect(readiness.hints(url)).toEqual([])
+  await after({}, 10_000)
+  expect(readiness.hints(url)).toEqual([expect.stringContaining(url)])
+  await after({ claim: healthy }, 10_000)
+  expect(readiness.hints(url)).toEqual([])
+})
