@@ -1,18 +1,34 @@
-import type { MeshMember, NodeView } from './ports.ts'
+import type { MeshMember } from './ports.ts'
+
+type Listed = Pick<MeshMember, 'id' | 'state'>
+
+/** A node and its member list. */
+interface Viewpoint<Member> {
+  readonly id: string
+  readonly members: () => readonly Member[]
+}
 
 /** Returns the other nodes that may answer clients. A node that has changed its address is still listed with both. */
-export function otherNodes({ id, members }: Pick<NodeView, 'id' | 'members'>): readonly MeshMember[] {
+export function otherNodes<Member extends Listed>({ id, members }: Viewpoint<Member>): readonly Member[] {
   const all = members()
   const living = new Set([id, ...all.filter(({ state }) => state === 'alive').map((one) => one.id)])
   return all.filter((one) => one.id !== id && one.state !== 'left' && (one.state !== 'dead' || !living.has(one.id)))
 }
 
-/** Returns the number of nodes that are dead and have not left. They can still answer clients behind a partition. */
-export function countUnreachable(node: Pick<NodeView, 'id' | 'members'>): number {
-  return new Set(otherNodes(node).flatMap(({ id, state }) => (state === 'dead' ? id : []))).size
+/**
+ * Returns the nodes that are dead, and have not left, moved or been replaced. They can still answer clients behind a
+ * partition, so receipts, releases, restores and write warnings all take them into account.
+ */
+export function missingNodes<Member extends Listed>(node: Viewpoint<Member>): readonly Member[] {
+  return otherNodes(node).filter(({ state }) => state === 'dead')
+}
+
+/** Counts each missing node once, even if it has had several addresses. */
+export function countUnreachable(node: Viewpoint<Listed>): number {
+  return new Set(missingNodes(node).map(({ id }) => id)).size
 }
 
 /** Returns the other nodes that are alive or suspect. */
-export function liveNodes(node: Pick<NodeView, 'id' | 'members'>): readonly MeshMember[] {
+export function liveNodes<Member extends Listed>(node: Viewpoint<Member>): readonly Member[] {
   return otherNodes(node).filter(({ state }) => state !== 'dead')
 }

@@ -1,5 +1,6 @@
 import { isObject } from '../base/is-object.ts'
 import { KeyUses } from '../counters/key-uses.ts'
+import { countUnreachable } from '../http/other-nodes.ts'
 import { isLive } from '../mesh/membership/member-table.ts'
 import type { Mesh } from '../mesh/mesh.ts'
 import type { Membership } from '../replica/ports.ts'
@@ -18,7 +19,7 @@ export function createNodeServices(
     ...given,
     keyUses,
     rank: () => computeRank(membership),
-    outOfReach: () => countDeadNodes(membership),
+    outOfReach: () => countMissingNodes(membership),
     async peersMissNodes() {
       const answers = await Promise.all(
         rules.peers().map(({ address }) => questions.ask(address, { missesNodes: true })),
@@ -30,11 +31,11 @@ export function createNodeServices(
 
 /** Answers `peersMissNodes`. Returns undefined for other questions. */
 export function answerMissingNodes(question: unknown, membership: Membership): boolean | undefined {
-  return isObject(question) && question.missesNodes ? countDeadNodes(membership) > 0 : undefined
+  return isObject(question) && question.missesNodes ? countMissingNodes(membership) > 0 : undefined
 }
 
-function countDeadNodes(membership: Membership): number {
-  return membership.members().filter(({ state }) => state === 'dead').length
+function countMissingNodes(membership: Membership): number {
+  return countUnreachable({ id: membership.self.id, members: () => membership.members() })
 }
 
 /** A suspect keeps its rank: it is probably just busy, and would still run the same jobs. */

@@ -9,7 +9,7 @@ import { restoreReport } from '../../schemas/restore.ts'
 import { administeringAll } from '../access/access.ts'
 import { actorOf } from '../access/guard.ts'
 import { addWarning } from '../add-warning.ts'
-import { countUnreachable, otherNodes } from '../other-nodes.ts'
+import { countUnreachable, missingNodes } from '../other-nodes.ts'
 import type { NodeView } from '../ports.ts'
 import { trueOrFalse } from '../schemas.ts'
 import type { RouteServices } from '../services.ts'
@@ -70,7 +70,7 @@ export function restoreRoute(
 }
 
 function checkAllReachable(node: NodeView): void {
-  const lost = otherNodes(node).find(({ state }) => state === 'dead')
+  const [lost] = missingNodes(node)
   if (!lost) return
   const message = `The node ${lost.address} is unreachable and may have data. Nothing was changed. Start it, or if it is lost, run: flags-mesh forget ${lost.address}`
   throw new FlagsError('NOT_READY', message, { retryAfterSeconds: 5 })

@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { BoundedCache } from '../../base/cache/bounded-cache.ts'
 import type { Catalog } from '../../catalog/ports.ts'
-import { otherNodes } from '../other-nodes.ts'
+import { missingNodes, otherNodes } from '../other-nodes.ts'
 import type { NodeView } from '../ports.ts'
 
 /** Time for which an event waits for the peers. It usually saves each client a second load. */
@@ -83,7 +83,7 @@ export class PeerProgress {
     const registerKeys = [...this.#unchecked.keys()]
     this.#unchecked.clear()
     const lacking = await this.#deps.catalog.servingPeers.awaitRegisters(registerKeys)
-    const dead = otherNodes(this.#deps.node).filter(({ state }) => state === 'dead')
+    const dead = missingNodes(this.#deps.node)
     this.#noteFailed([...lacking, ...dead.map(({ address }) => address)], registerKeys)
     this.servedMs = startedMs
     this.#isChecking = false
