@@ -6,6 +6,7 @@ import { answerMissingNodes } from './node-services.ts'
 import { PeerGate } from './recovery/peer-gate.ts'
 import type { Recovery } from './recovery/recovery.ts'
 import { answerRestoreQuestion, restoreAtStartup, type StartupRestoreDeps } from './restore/startup-restore.ts'
+import { shareMissingNodes } from './share-missing-nodes.ts'
 import { logMember } from './telemetry/event-log.ts'
 
 interface ConnectDeps extends StartupRestoreDeps {
@@ -27,6 +28,7 @@ export async function connectReplica(url: string, deps: ConnectDeps): Promise<()
   mesh.questions.answerer = async (question) =>
     recovery.answer(question, () => gate.recheck()) ??
     answerMissingNodes(question, mesh.membership) ??
+    mesh.missing.answer(question) ??
     deps.catalog.reservations.answer(question) ??
     answerRestoreQuestion(question, deps) ??
     app.answerNode(question)
@@ -41,5 +43,9 @@ export async function connectReplica(url: string, deps: ConnectDeps): Promise<()
   if (config.restore !== null)
     await restoreAtStartup(config.restore, deps).catch((error) => leaveMesh().then(() => Promise.reject(error)))
   isRestoring = false
-  return leaveMesh
+  const stopSharing = shareMissingNodes(mesh, deps.rules)
+  return () => {
+    stopSharing()
+    return leaveMesh()
+  }
 }

@@ -15,14 +15,20 @@ export function encodePeers(members: readonly MemberView[], { id: self }: Pick<M
     .sort((a, b) => Number(a.state === 'dead') - Number(b.state === 'dead'))
     .slice(0, deadMembersMax)
   const byAddress = kept.sort((a, b) => (a.address < b.address ? -1 : 1))
-  return JSON.stringify(byAddress.map(({ id, name, address, url }) => [id, name, address, url]))
+  return JSON.stringify(byAddress.map(encodePeer))
 }
 
 /** Decodes the result of `encodePeers`. Omits invalid peers. */
 export function decodePeers(text: string): readonly KnownPeer[] {
   const rows = parseFields(Buffer.from(text)) ?? []
-  return rows.slice(0, deadMembersMax).flatMap((row) => {
-    const [id, name, address, url] = Array.isArray(row) ? row : []
-    return isId(id) && isName(name) && isAddress(address) && isUrl(url) ? [{ id, name, address, url }] : []
-  })
+  return rows.slice(0, deadMembersMax).flatMap((row) => decodePeer(row) ?? [])
+}
+
+export function encodePeer({ id, name, address, url }: KnownPeer): readonly string[] {
+  return [id, name, address, url]
+}
+
+export function decodePeer(row: unknown): KnownPeer | undefined {
+  const [id, name, address, url] = Array.isArray(row) ? row : []
+  return isId(id) && isName(name) && isAddress(address) && isUrl(url) ? { id, name, address, url } : undefined
 }

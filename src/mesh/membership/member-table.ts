@@ -68,13 +68,20 @@ export class MemberTable {
   }
 
   /**
-   * Lists a peer from a previous run as dead until it answers. If `contacts` is false, we wait for it to contact us.
-   * Incarnation 0 means that we have not heard from it yet, so anything it sends takes precedence.
+   * Lists a member from a previous run or a peer's report as dead until it answers. If `contacts` is false, we wait for
+   * it to contact us. Incarnation 0 means that we have not heard from it yet, so anything it sends takes precedence.
    */
   restore(peer: KnownPeer, contacts: boolean, nowMs: number): void {
     if (this.#known.has(peer.address)) return
     this.put({ ...peer, state: 'dead', incarnation: 0 }, nowMs)
     if (!contacts) this.#awaited.add(peer.address)
+  }
+
+  /** Takes a peer's word for when a member died, unless this node saw it happen or knows an earlier time. */
+  backdate(address: Address, sinceMs: number): void {
+    const dead = this.#gone.get(address)
+    if (dead?.incarnation !== 0 || dead.sinceMs <= sinceMs) return
+    for (const members of [this.#known, this.#gone]) members.set(address, { ...dead, sinceMs })
   }
 
   /** Marks a dead member as removed, so that it is not listed. */

@@ -18,6 +18,7 @@ import { deriveEvents, isLive, type Known, MemberTable } from './member-table.ts
 import { MembershipTimer } from './membership-timer.ts'
 import { MessageReceiver } from './message-receiver.ts'
 import { MessageSender } from './message-sender.ts'
+import { MissingMembers } from './missing-members.ts'
 import { Prober } from './prober.ts'
 import { Suspicions } from './suspicions.ts'
 import { swimStates } from './swim-messages.ts'
@@ -71,6 +72,7 @@ const goodbyesMax = 64
  * - A member that leaves differs from a dead one, and both lists are limited.
  */
 export class SwimMembership implements Membership {
+  readonly missing: MissingMembers
   readonly #options: SwimMembershipOptions
   readonly #swim: Swim
   readonly #known: MemberTable
@@ -130,6 +132,7 @@ export class SwimMembership implements Membership {
       onLeft: (update) => this.#forget(update),
       onDeclaredDead: () => this.#announce(),
     })
+    this.missing = new MissingMembers({ known, self: () => this.self, forget: (dead) => this.forget(dead, 0) })
     this.#options = options
     this.#swim = swim
     this.#known = known
