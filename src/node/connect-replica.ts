@@ -2,6 +2,7 @@ import type { CatalogCore } from '../catalog/catalog.ts'
 import type { App } from '../http/types.ts'
 import type { Replica } from '../replica/ports.ts'
 import { joinMesh } from './join-mesh.ts'
+import { saveNodeUrls } from './node-id.ts'
 import { answerMissingNodes } from './node-services.ts'
 import { PeerGate } from './recovery/peer-gate.ts'
 import type { Recovery } from './recovery/recovery.ts'
@@ -40,6 +41,7 @@ export async function connectReplica(url: string, deps: ConnectDeps): Promise<()
   })
   mesh.membership.onRegions((regions) => replica.onRegions(now(), regions))
   const leaveMesh = await joinMesh(mesh, url, config.dataDir)
+  void saveNodeUrls(mesh.membership, config.dataDir)
   if (config.restore !== null)
     await restoreAtStartup(config.restore, deps).catch((error) => leaveMesh().then(() => Promise.reject(error)))
   isRestoring = false

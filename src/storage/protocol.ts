@@ -23,6 +23,7 @@ export interface OpenRequest {
 export type Step =
   | { readonly type: 'append'; readonly page: RecordPage; readonly notes: ReplicaNotes }
   | { readonly type: 'restore'; readonly plan: RestorePlan }
+  | { readonly type: 'identify'; readonly nodeId: NodeId }
   | { readonly type: 'remove'; readonly keys: readonly string[] }
 
 /**

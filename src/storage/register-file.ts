@@ -59,7 +59,7 @@ export interface FileContent {
  * operating system releases the lock when the process ends.
  */
 export class RegisterFile {
-  readonly node: NodeRow
+  node: NodeRow
   /** True if the file was copied without its write-ahead log, which had the last changes. */
   readonly lacksLog: boolean
   readonly #wasInUse: boolean
@@ -146,9 +146,10 @@ export class RegisterFile {
     this.transact(() => this.#database.exec('UPDATE node SET id = id'))
   }
 
-  /** Gives the node a new identity, which applies when the file is opened again. */
-  takeNewId(): void {
-    this.#nodeTable.write({ id: newNodeId(), notes: this.node.notes })
+  /** Call it before the first `note`, because it writes back the notes that the file was opened with. */
+  takeNewId(id = newNodeId()): void {
+    this.node = { ...this.node, id }
+    this.#nodeTable.write(this.node)
   }
 
   /** Copies the registers of another file, and its identity if known. */

@@ -4,7 +4,7 @@ import { FlagsError } from '../base/errors.ts'
 import { commitStepsMax, diskBytesPerMsMin, diskStallMs, pendingStepsMax, registersAtOnceMax } from '../base/limits.ts'
 import { endStep } from '../base/pauses/yield-every.ts'
 import type { RegisterRecord } from '../crdt/register.ts'
-import type { RegisterStore, ReplicaNotes } from '../replica/ports.ts'
+import type { NodeId, RegisterStore, ReplicaNotes } from '../replica/ports.ts'
 import type { BackupOrigin, RestorePlan } from './backup.ts'
 import { temporaryPathIn } from './data-directory.ts'
 import type { Loaded } from './loaded.ts'
@@ -21,7 +21,7 @@ const gatherMsMax = 15
 /** A step with unpacked records. */
 type Work =
   | { readonly type: 'append'; readonly records: readonly RegisterRecord[]; readonly notes: ReplicaNotes }
-  | Extract<Step, { readonly type: 'remove' | 'restore' }>
+  | Extract<Step, { readonly type: 'identify' | 'remove' | 'restore' }>
 
 interface Waiting extends PromiseWithResolvers<void> {
   readonly work: Work
@@ -82,6 +82,11 @@ export class SqliteStore implements RegisterStore {
 
   remove(keys: readonly string[]): Promise<void> {
     return this.#enqueue({ type: 'remove', keys })
+  }
+
+  /** Call it before the first `append`. */
+  takeNewId(nodeId: NodeId): Promise<void> {
+    return this.#enqueue({ type: 'identify', nodeId })
   }
 
   restore(plan: RestorePlan): Promise<void> {

@@ -197,7 +197,8 @@ function commit(file: RegisterFile, coming: readonly RecordPage[], steps: readon
           file.put(step.plan.backup.fallbacks)
           file.put(restoredRecords(step.plan))
           file.note(step.plan.backup.notes)
-        } else file.remove(step.keys)
+        } else if (step.type === 'identify') file.takeNewId(step.nodeId)
+        else file.remove(step.keys)
     })
     return null
   } catch (error) {

@@ -41,7 +41,7 @@ const filled = await withNode(place, async ({ url }) => {
   await new Promise((resolve) => setTimeout(resolve, countersMs))
   return made
 })
-for (const path of ['flags.pid', 'usage/flags.pid']) rmSync(join(place.dataDir, path), { force: true })
+for (const path of ['flags.pid', 'flags.urls', 'usage/flags.pid']) rmSync(join(place.dataDir, path), { force: true })
 archive('data.tar.gz', place.dataDir)
 const backup = join(files, 'backup')
 await withNode({ dataDir: join(work, 'declared'), admin }, async ({ url }) => {

@@ -13,8 +13,8 @@ export interface IdentityWatchDeps {
 }
 
 /**
- * Warns if two live nodes have the same id, because one data directory is a copy of the other. Their stamps do not
- * collide, because each process has its own writer, but the audit log cannot distinguish them.
+ * Warns if two live nodes have the same id, because one started on a copy of the other's data directory while the
+ * original did not answer. Their stamps do not collide, but receipts and the audit log cannot distinguish them.
  */
 export class IdentityWatch {
   readonly #deps: IdentityWatchDeps
@@ -32,6 +32,14 @@ export class IdentityWatch {
       this.#report(id)
     }, sureAfterMs)
     this.#timers.add(timer.unref())
+  }
+
+  hints(): readonly string[] {
+    return [...this.#reported].flatMap((id) => {
+      const addresses = this.#bearersOf(id).map(({ address }) => address)
+      if (addresses.length < 2) return []
+      return `the nodes at ${addresses.join(' and ')} have the same ID, so --wait can overlook one: restart one of them to give it a new ID`
+    })
   }
 
   stop(): void {

@@ -33,6 +33,24 @@ test('two live nodes on copies of one directory are named to both, and to the ot
   for (const [i, node] of twins.entries()) {
     expect((await ask(node, 'POST', '/flags', { key: `by-twin-${i}` }))?.status).toBe(201)
   }
+
+  expect((await meshOf(bystander)).hints).toContainEqual(expect.stringContaining('restart one of them'))
+  await twins[1]?.end('SIGTERM')
+  expect((await meshOf(await startNode({ dataDir: copy, cluster }))).self.id).not.toBe(self.id)
+})
+
+test('a copy of a running node takes a new ID, and keeps it', async () => {
+  const [cluster, dataDir, copy] = [uniqueCluster(), makeDirectory(), makeDirectory()]
+  const args = ['--multicast', 'off']
+  const original = await startNode({ dataDir, cluster, args })
+  await ask(original, 'POST', '/flags', { key: 'stored' })
+  cpSync(dataDir, copy, { recursive: true })
+  const copied = await startNode({ dataDir: copy, cluster, args })
+  const { id } = (await meshOf(copied)).self
+  expect(id).not.toBe((await meshOf(original)).self.id)
+  expect((await ask(copied, 'PATCH', '/flags/stored', { enabled: true }))?.status).toBe(200)
+  await copied.end('SIGKILL')
+  expect((await meshOf(await startNode({ dataDir: copy, cluster, args }))).self.id).toBe(id)
 })
 
 test('a killed node that restarts on other ports does not count as a copy', async () => {
