@@ -25,6 +25,8 @@ interface Change {
   readonly enabled: boolean | undefined
   /** True if other environments keep the other state. */
   readonly isPartial: boolean
+  /** The flags that now leave applications with the default in their code, which may well be on. */
+  readonly keysWithoutOffValue?: readonly string[]
   /** When the command sent the change, in monotonic time. */
   readonly sinceMs: number
   readonly timeoutMs: number
@@ -191,7 +193,7 @@ class Times {
 
 const counted = new Intl.NumberFormat('en')
 
-function describe(reach: Receipt, { enabled, isPartial }: Change, times: Times): string {
+function describe(reach: Receipt, { enabled, isPartial, keysWithoutOffValue }: Change, times: Times): string {
   const { nodes, clients, lost, waitingFor, switch: result } = reach
   const share = (count: number, total: number) => `${counted.format(count)} of ${counted.format(total)}`
   const state = enabled === undefined ? 'changed' : enabled ? 'on' : 'off'
@@ -202,7 +204,7 @@ function describe(reach: Receipt, { enabled, isPartial }: Change, times: Times):
   const isKnown = enabled !== undefined && clientsOn !== undefined
   const confirmed = !isKnown ? clients.confirmed : enabled ? clientsOn : clients.confirmed - clientsOn
   // Nodes of earlier releases do not know which clients belong to the other environments.
-  const clientsState = isPartial && !isKnown ? 'received' : state
+  const clientsState = (isPartial && !isKnown) || keysWithoutOffValue?.includes(reach.key) ? 'received' : state
   const lines = [
     [`${nodesState} ${share(reached, nodes.total)} nodes`, times.of('nodes', reached, nodes.servedForMs)],
     [`${clientsState} in ${share(confirmed, clients.total)} connected clients`, times.of('clients', confirmed)],

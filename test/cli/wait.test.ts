@@ -1,6 +1,9 @@
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { adminKey } from '../http/access-keys.ts'
 import { connect, until } from '../sdk/testbed.ts'
+import { makeDirectory } from '../support/cluster/node-process.ts'
 import { heavy } from '../support/heavy.ts'
 import { createMeshToAsk } from './mesh-to-ask.ts'
 
@@ -43,26 +46,29 @@ test('off --wait stops waiting for a lost client, but does not count it as off',
 })
 
 test.each([
-  ['/stream', true, 1],
-  ['/ruleset', true, 1],
-  ['/ruleset', false, 0],
-])('if a proxied client of %s (goodbye=%s) is lost during --wait, it exits with %i', async (path, goodbye, code) => {
-  const { run, urls, beds } = await createMeshWithout(0)
-  await run('create', 'checkout', '--on')
-  const accept = `${path === '/stream' ? 'text/event-stream' : 'application/json'};protocol=2;client=a;goodbye=${goodbye}`
-  const headers = { accept, authorization: `Bearer ${adminKey}`, 'x-forwarded-for': '127.0.0.2' }
-  await (await fetch(urls[0] + path, { headers })).body?.cancel()
-  const wait = () => run('off', 'checkout', '--wait', '--timeout', '5m')
-  const waiting = wait()
-  await until(() => !beds[0]?.catalog.flags.get('default', 'checkout')?.enabled)
-  const now = performance.now.bind(performance)
-  const startMs = now()
-  const clock = vi.spyOn(performance, 'now').mockImplementation(() => startMs + (now() - startMs) * 200)
-  onTestFinished(() => clock.mockRestore())
-  const out = expect.stringContaining('lost contact with 1 client')
-  expect(await waiting).toMatchObject({ code, out })
-  expect(await wait()).toMatchObject({ code: 0, out })
-})
+  ['/stream', true],
+  ['/ruleset', true],
+  ['/ruleset', false],
+])(
+  'if a proxied client of %s (goodbye=%s) is lost during --wait, it is listed and the command succeeds',
+  async (path, goodbye) => {
+    const { run, urls, beds } = await createMeshWithout(0)
+    await run('create', 'checkout', '--on')
+    const accept = `${path === '/stream' ? 'text/event-stream' : 'application/json'};protocol=2;client=a;goodbye=${goodbye}`
+    const headers = { accept, authorization: `Bearer ${adminKey}`, 'x-forwarded-for': '127.0.0.2' }
+    await (await fetch(urls[0] + path, { headers })).body?.cancel()
+    const wait = () => run('off', 'checkout', '--wait', '--timeout', '5m')
+    const waiting = wait()
+    await until(() => !beds[0]?.catalog.flags.get('default', 'checkout')?.enabled)
+    const now = performance.now.bind(performance)
+    const startMs = now()
+    const clock = vi.spyOn(performance, 'now').mockImplementation(() => startMs + (now() - startMs) * 200)
+    onTestFinished(() => clock.mockRestore())
+    const out = expect.stringContaining('lost contact with 1 client')
+    expect(await waiting).toMatchObject({ code: 0, out })
+    expect(await wait()).toMatchObject({ code: 0, out })
+  },
+)
 
 test('a missing confirmation after the timeout is an error that names who is missing', async () => {
   const { run } = await createMeshWithout(1)
@@ -165,3 +171,40 @@ test('--wait names the machine of a client that does not confirm', async () => {
   const { code, out } = await run('off', 'pay', '--wait', '--timeout', '1ms')
   expect({ code, out }).toEqual({ code: 1, out: expect.stringContaining('admin shop-7 at 127.0.0.1 (FlagsClient') })
 })
+
+const variants = { yes: true, no: false }
+const vendorFiles = {
+  flagd: (isOn: boolean) => ({
+    flags: { ads: { state: isOn ? 'ENABLED' : 'DISABLED', variants, defaultVariant: 'yes' } },
+  }),
+  goff: (isOn: boolean) => ({ ads: { disable: !isOn, variations: variants, defaultRule: { variation: 'yes' } } }),
+}
+
+test.each([
+  ['flagd', 'import', []],
+  ['flagd', 'apply', []],
+  ['flagd', 'import', ['-e', 'production']],
+  ['goff', 'import', ['-e', 'production']],
+] as const)(
+  'the kill switch serves false after a %s %s %j, unless the file disables the flag',
+  heavy,
+  async (vendor, command, scope) => {
+    const { run, urls } = await createMeshWithout(0)
+    if (scope.length > 0) await run('init', 'staging', 'production')
+    const file = join(makeDirectory(), 'flags.json')
+    async function load(isOn: boolean): Promise<void> {
+      writeFileSync(file, JSON.stringify(vendorFiles[vendor](isOn)))
+      expect(await run(command, file, '--yes', ...scope)).toMatchObject({ code: 0 })
+    }
+    await load(true)
+    const flags = await connect({ urls, apiKey: adminKey, environment: scope[1] })
+    expect((await run('off', 'ads', '--hold', '--wait', ...scope)).out).toContain('off in 1 of 1')
+    expect(flags.getValue('ads', {}, true)).toBe(false)
+
+    await load(false)
+    const { out, err } = await run('off', 'ads', '--wait', ...scope)
+    expect(flags.getValue('ads', {}, true)).toBe(true)
+    expect(out).toContain('received in 1 of 1')
+    expect(err).toContain(['flags-mesh set ads offVariation=no', ...scope].join(' '))
+  },
+)

@@ -40,9 +40,9 @@ export class FlagMerge {
   readonly #others: readonly string[]
   readonly #variations: FlagDefinition['variations']
 
-  constructor(file: FlagDefinition, stored: FlagDefinition | undefined, sources: Sources) {
+  constructor(file: FlagDefinition, stored: FlagDefinition, sources: Sources) {
     this.#file = file
-    this.#stored = stored ?? createDisabled(file)
+    this.#stored = stored
     this.#sources = sources
     this.#others = listFlagEnvironments(this.#stored).filter((name) => !sources.has(name))
     this.#variations = this.#mergeVariations()
@@ -136,7 +136,7 @@ export class FlagMerge {
 }
 
 /** A boolean flag gets the usual defaults. Any other value belongs to the file's environment, so the rest get none. */
-function createDisabled({ key, namespace, type, variations, offVariation }: FlagDefinition): FlagDefinition {
+export function createDisabled({ key, namespace, type, variations, offVariation }: FlagDefinition): FlagDefinition {
   const flag = { key, namespace, type, variations, enabled: false }
   if (offVariation === undefined || variations[offVariation] !== false) return flag
   const variation = Object.keys(variations).find((name) => variations[name] === true) ?? offVariation

@@ -89,4 +89,6 @@ export interface FileCoverage {
   readonly environments: readonly string[]
   /** The shared properties that its format can express. */
   readonly properties: readonly FlagPropertyName[]
+  /** True if its format cannot say what a flag serves while it is off. */
+  readonly lacksOffVariation?: boolean
 }

@@ -133,3 +133,7 @@ export function findServable(
   const used = new Set([offVariation, ...served, ...Object.values(overrides).flatMap(Object.values)])
   return names.filter((name) => used.has(name))
 }
+
+export function findFalseVariation({ variations }: Pick<FlagDefinition, 'variations'>): string | undefined {
+  return Object.keys(variations).find((name) => variations[name] === false)
+}

@@ -1,9 +1,11 @@
 import { type Command, Option } from 'commander'
 import { clusterNow } from '../../../base/cluster-clock.ts'
 import { peerWaitMs } from '../../../base/limits.ts'
+import { shellWord } from '../../../base/text/shell-word.ts'
 import { isOnAt } from '../../../evaluation/compile/time/schedule.ts'
 import { defaultEnvironment, environmentsWith, settingsIn } from '../../../evaluation/model/effective-settings.ts'
 import type { Flag, SwitchStep } from '../../../evaluation/model/model.ts'
+import { findFalseVariation } from '../../../evaluation/model/served.ts'
 import { stopText } from '../../../evaluation/model/stop.ts'
 import { CommandError } from '../../command-error.ts'
 import { editFlags } from '../../connection/edit-flags.ts'
@@ -73,10 +75,21 @@ async function writeSwitches(
   const stops = enabled && options.at === undefined ? await checkEndedStops(session, flags, startedMs) : ''
   const holdText = ` To turn ${patches.size > 1 ? 'them' : 'it'} back on, use flags-mesh on, release --resume or apply --turn-on.`
   const details = `${ended}${options.hold ? holdText : stops}`
-  for (const flag of options.hold ? flags : [])
-    if (settingsIn(flag, environment ?? defaultEnvironment).targeting.offVariation === undefined)
-      session.warn(`${flag.key} has no off variation, so applications will use the default value in their code`)
-  await patch(session, patches, { ...options, environment, message, details, switched: { enabled, isPartial } })
+  const withoutOffValue = enabled
+    ? []
+    : flags.filter((flag) => settingsIn(flag, environment ?? defaultEnvironment).targeting.offVariation === undefined)
+  for (const flag of withoutOffValue) session.warn(describeMissingOffVariation(flag, environment))
+  const switched = { enabled, isPartial, keysWithoutOffValue: withoutOffValue.map(({ key }) => key) }
+  await patch(session, patches, { ...options, environment, message, details, switched })
+}
+
+function describeMissingOffVariation(flag: Flag, environment: string | undefined): string {
+  const command = [
+    `flags-mesh set ${shellWord(flag.key)} offVariation=${shellWord(findFalseVariation(flag) ?? 'NAME')}`,
+    ...(flag.namespace === 'default' ? [] : ['-n', flag.namespace]),
+    ...(environment === undefined ? [] : ['-e', environment]),
+  ]
+  return `${flag.key} has no off variation, so applications will use the default value in their code. To set one, run ${command.join(' ')}`
 }
 
 /** Describes the kill switches that `on` ends. Throws CommandError if one was pulled while the command was stuck. */

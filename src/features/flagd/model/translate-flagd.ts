@@ -44,7 +44,7 @@ export function translateFlagd(body: unknown): TranslatedDocument {
     segments: [],
     faults,
     warnings,
-    coverage: { environments: [defaultEnvironment], properties: ['description', 'metadata'] },
+    coverage: { environments: [defaultEnvironment], properties: ['description', 'metadata'], lacksOffVariation: true },
   }
 }
 

@@ -47,7 +47,7 @@ export function translateGoff(body: unknown): TranslatedDocument {
     segments: [],
     faults,
     warnings,
-    coverage: { environments: [defaultEnvironment], properties: ['metadata', 'tags'] },
+    coverage: { environments: [defaultEnvironment], properties: ['metadata', 'tags'], lacksOffVariation: true },
   }
 }
 
