@@ -1,6 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { InvalidArgumentError } from 'commander'
 import { isInEffect } from '../base/is-in-effect.ts'
+import { isProduction } from '../base/production.ts'
 import { clientName } from '../base/text/client-name.ts'
 import { printable } from '../base/text/printable.ts'
 import type { ApiResponse } from '../schemas/responses.ts'
@@ -11,6 +12,7 @@ import type { Session } from './connection/session.ts'
 import { ago } from './output/ago.ts'
 
 type Receipt = ApiResponse<'reach'>
+type ClientList = NonNullable<Receipt['lost' | 'withoutEnvironment']>
 
 const askEveryMs = 200
 const readMsMax = 60_000
@@ -67,6 +69,16 @@ export async function printReceipt(
       `The change is stored, but some nodes or clients did not confirm it within ${change.timeoutMs / 1_000} s.`,
     )
   if (change.enabled === false && change.isPartial) await reportClientsStillOn(session, all)
+  if (change.enabled === false) reportClientsWithoutEnvironment(session, all)
+}
+
+/** Such a client most likely runs in production, so it does not fail a switch-off in other environments. */
+function reportClientsWithoutEnvironment(session: Session, receipts: readonly Receipt[]): void {
+  const keys = receipts.flatMap(({ key, withoutEnvironment }) => (withoutEnvironment ? key : []))
+  if (keys.length === 0) return
+  const message = `Clients without an environment still serve ${keys.join(', ')}. Run the command again with -e default, then give them an environment`
+  if (isProduction(receipts[0]?.switch?.environment ?? '')) throw new CommandError(`${message}.`)
+  session.warn(message)
 }
 
 /** After `init`, turning a flag off in `default` reaches no declared environment. Fails if it has reached nobody. */
@@ -194,7 +206,7 @@ class Times {
 const counted = new Intl.NumberFormat('en')
 
 function describe(reach: Receipt, { enabled, isPartial, keysWithoutOffValue }: Change, times: Times): string {
-  const { nodes, clients, lost, waitingFor, switch: result } = reach
+  const { nodes, clients, lost, withoutEnvironment, waitingFor, switch: result } = reach
   const share = (count: number, total: number) => `${counted.format(count)} of ${counted.format(total)}`
   const state = enabled === undefined ? 'changed' : enabled ? 'on' : 'off'
   const place = isPartial ? ' in default' : ''
@@ -211,7 +223,14 @@ function describe(reach: Receipt, { enabled, isPartial, keysWithoutOffValue }: C
   ] as const
   const width = Math.max(...lines.map(([text]) => text.length))
   const rows = lines.map(([text, tookMs]) => `${text.padEnd(width)}  ${`${tookMs} ms`.padStart(8)}\n`)
-  if (lost) rows.push(lostText(lost))
+  if (withoutEnvironment && enabled === false)
+    rows.push(
+      `still on in ${countClients(withoutEnvironment)} with no environment: ${nameClients(withoutEnvironment)}\n`,
+    )
+  if (lost)
+    rows.push(
+      `lost contact with ${countClients(lost)}, which may have exited or may still serve the old value: ${nameClients(lost)}\n`,
+    )
   const { formerClients = [] } = waitingFor
   const missing = [
     ...waitingFor.nodes.map(
@@ -232,10 +251,14 @@ function describe(reach: Receipt, { enabled, isPartial, keysWithoutOffValue }: C
   return `${rows.join('')}${missing.length > 0 ? `waiting for: ${missing.join(', ')}\n` : ''}`
 }
 
-function lostText({ count, clients }: NonNullable<Receipt['lost']>): string {
+function countClients({ count }: ClientList): string {
+  return `${counted.format(count)} client${count === 1 ? '' : 's'}`
+}
+
+function nameClients({ count, clients }: ClientList): string {
   const names = clients.map(clientText)
   if (count > names.length) names.push(`${counted.format(count - names.length)} more`)
-  return `lost contact with ${counted.format(count)} client${count === 1 ? '' : 's'}, which may have exited or may still serve the old value: ${names.join(', ')}\n`
+  return names.join(', ')
 }
 
 function clientText(client: Receipt['waitingFor']['clients'][number]): string {

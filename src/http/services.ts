@@ -104,7 +104,9 @@ export interface NodeApi {
    */
   readonly claim: Claim
   /** Remembers the number of clients beyond the end of a node. */
-  readonly census?: Pick<ClientCensus, 'beforeStart' | 'feedFrom' | 'ofStopped' | 'hasLastOf'> | undefined
+  readonly census?:
+    | Pick<ClientCensus, 'beforeStart' | 'feedFrom' | 'ofStopped' | 'hasLastOf' | 'listGroups'>
+    | undefined
   /** Copies the database, with everything that the node serves. Missing if it stores nothing. */
   readonly backUp?: (() => Promise<FileHandle>) | undefined
   /** Missing if the node stores nothing. */

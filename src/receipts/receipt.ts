@@ -3,6 +3,7 @@ import { clientsNamedMax } from '../base/limits.ts'
 import { nodeTime } from '../base/node-time.ts'
 import type { Catalog } from '../catalog/ports.ts'
 import { hasVersion } from '../catalog/visibility/known-version.ts'
+import { isInitialized } from '../catalog/writes/declared-environments.ts'
 import type { ClientCensus, ClientScope } from '../counters/client-census.ts'
 import { isOnAt } from '../evaluation/compile/time/schedule.ts'
 import { defaultEnvironment, settingsIn } from '../evaluation/model/effective-settings.ts'
@@ -47,16 +48,18 @@ export async function receiptHere(
   const sinceMs = isReached ? flagTimes.servedSince(scope.namespace, key, version) : Number.POSITIVE_INFINITY
   if (isReached) await clients.ask(sinceMs)
   const before = census?.beforeStart(scope, nodeTime.wallMs())
-  const [listed, lost, former] = await Promise.all([
-    clients.list(scope, sinceMs),
-    clients.listLost(scope, sinceMs),
-    before && clients.withoutReturned(before),
-  ])
   const flag = catalog.flags.get(scope.namespace, key)
   const wallMs = nodeTime.wallMs()
   const isOnIn = (environment: string) => flag !== undefined && isOnAt(settingsIn(flag, environment), wallMs)
+  const staysOnInDefault = isOnIn(defaultEnvironment) && !isOnIn(scope.environment ?? defaultEnvironment)
+  const [listed, lost, former, stillOn] = await Promise.all([
+    clients.list(scope, sinceMs),
+    clients.listLost(scope, sinceMs),
+    before && clients.withoutReturned(before),
+    staysOnInDefault ? listWithoutEnvironment({ catalog, clients }, scope.namespace) : [],
+  ])
   const counts = countClients(listed, sinceMs, isOnIn)
-  const namedLost = lost.slice(0, clientsNamedMax).map(({ client }) => describeMissing(client, performance.now()))
+  const namedLost = nameFirst(lost.map(({ client }) => client))
   return {
     hasVersion: isReached,
     ...(isReached && sinceMs > 0 && { servedForMs: Math.round(performance.now() - sinceMs) }),
@@ -68,7 +71,22 @@ export async function receiptHere(
     ...(lost.length > 0 && {
       lost: { count: lost.length, clients: namedLost, lastCutOffMs: clients.sinceLastCutOff(lost) },
     }),
+    ...(stillOn.length > 0 && { withoutEnvironment: { count: stillOn.length, clients: nameFirst(stillOn) } }),
   }
+}
+
+/** Returns the clients that get the settings of `default`. Before `init`, that is the usual way to connect. */
+async function listWithoutEnvironment(
+  { catalog: { ruleset }, clients }: Pick<ReceiptDeps, 'catalog' | 'clients'>,
+  namespace: string,
+): Promise<readonly Client[]> {
+  if (!isInitialized(ruleset)) return []
+  const all = await clients.list({ namespace }, Number.NEGATIVE_INFINITY)
+  return all.filter(({ description }) => ruleset.environment(namespace, description.environment) === defaultEnvironment)
+}
+
+function nameFirst(clients: readonly Client[]): NodeReceipt['missing'] {
+  return clients.slice(0, clientsNamedMax).map((client) => describeMissing(client, performance.now()))
 }
 
 /** Counts the clients by whether they have the flags of `sinceMs`. `isOnIn` returns the switch of the flag. */
@@ -88,7 +106,7 @@ function countClients(
     expectedInMs: Math.ceil(Math.max(0, ...pollsInMs)),
     unknown: missing.length - expected,
     confirmedOn: confirmed.filter(({ description }) => isOnIn(description.environment)).length,
-    missing: missing.slice(0, clientsNamedMax).map((client) => describeMissing(client, nowMs)),
+    missing: nameFirst(missing),
   }
 }
 
@@ -115,7 +133,7 @@ export async function answerNode(
 /** Removes the last names of a response that does not fit a datagram. */
 function shortened(receipt: NodeReceipt): NodeReceipt {
   const short = structuredClone(receipt)
-  for (const names of [short.lost?.clients ?? [], short.missing])
+  for (const names of [short.lost?.clients ?? [], short.missing, short.withoutEnvironment?.clients ?? []])
     while (names.length > 0 && Buffer.byteLength(JSON.stringify(short)) > contentBytesMax) names.pop()
   return short
 }

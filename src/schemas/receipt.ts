@@ -33,6 +33,7 @@ export const nodeReceipt = z.object({
   unknown: count,
   missing: z.array(missingClient),
   lost: z.object({ count, lastCutOffMs, clients: z.array(missingClient) }).optional(),
+  withoutEnvironment: z.object({ count, clients: z.array(missingClient) }).optional(),
 })
 export type NodeReceipt = z.infer<typeof nodeReceipt>
 
@@ -63,6 +64,12 @@ export const receipt = z.object({
     .optional()
     .describe(
       'Clients that disappeared in the last 24 hours without confirming this version. They have exited, or may still serve an older one. Not included in clients.total',
+    ),
+  withoutEnvironment: z
+    .object({ count, clients: z.array(missingClient.extend({ node: z.string() })).describe('The first of them') })
+    .optional()
+    .describe(
+      'Connected clients that still serve the flag although it is off in this environment, because they select none, or one that does not exist. Only after init. Not included in clients.total',
     ),
   switch: z
     .object({

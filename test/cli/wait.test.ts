@@ -208,3 +208,23 @@ test.each([
     expect(err).toContain(['flags-mesh set ads offVariation=no', ...scope].join(' '))
   },
 )
+
+test.each([
+  [undefined, 'have no environment'],
+  ['prodution', 'has the environment prodution'],
+])('status and off --wait report a client with the environment %s', async (environment, warning) => {
+  const { run, urls } = await createMeshWithout(0)
+  await run('create', 'pay', '--on')
+  const flags = await connect({ urls, apiKey: adminKey, environment, instance: 'shop-7' })
+  expect((await run('status')).out).not.toContain('have no environment')
+  await run('init', 'staging', 'production', '--yes')
+  expect((await run('status')).out).toContain(warning)
+
+  const turnOff = (name: string) => run('off', 'pay', '-e', name, '--hold', '--wait')
+  const out = expect.stringMatching(/still on in 1 client with no environment: .*shop-7/)
+  expect(await turnOff('staging')).toMatchObject({ code: 0, out })
+  expect(await turnOff('production')).toMatchObject({ code: 1, out, err: expect.stringContaining('-e default') })
+  expect(flags.isEnabled('pay')).toBe(true)
+  for (const name of ['default', 'production']) expect(await turnOff(name)).toMatchObject({ code: 0 })
+  expect(flags.isEnabled('pay')).toBe(false)
+})

@@ -59,10 +59,11 @@ export function InEffect({ flagKey }: { readonly flagKey: string }) {
   const stillOn = switched?.enabled === false ? (receipt.switch?.clientsOn ?? 0) : 0
   const counts = t.text([nodes.reached, nodes.total], [clients.confirmed - stillOn, clients.total])
   const text = lost ? `${counts}. ${t.lost(lost.count)}` : counts
-  if (stillOn > 0)
+  const stillOnAnywhere = stillOn + (switched?.enabled === false ? (receipt.withoutEnvironment?.count ?? 0) : 0)
+  if (stillOnAnywhere > 0)
     return (
       <p class="strip stopped" role="alert">
-        {text}. {t.stillOn(stillOn)}
+        {text}. {t.stillOn(stillOnAnywhere)}
       </p>
     )
   if (isInEffect(receipt) && !lost)

@@ -3,6 +3,7 @@ import { FlagsError, flagNotFound } from '../../../base/errors.ts'
 import { clientsNamedMax } from '../../../base/limits.ts'
 import { nodeTime } from '../../../base/node-time.ts'
 import { runAtOnce } from '../../../base/pauses/steps.ts'
+import type { Permissions } from '../../../catalog/audit-log/permissions.ts'
 import type { Catalog } from '../../../catalog/ports.ts'
 import { returnStepMs } from '../../../counters/client-census.ts'
 import { isOnAt } from '../../../evaluation/compile/time/schedule.ts'
@@ -109,7 +110,7 @@ export function receiptRoute(
         key,
         namespace,
         version,
-        ...summaryOf(all, stopped, permissions.authors),
+        ...summaryOf(all, stopped, permissions),
         ...(sinceRestoreMs < returnStepMs && { reconnectingForMs: Math.ceil(returnStepMs - sinceRestoreMs) }),
         switch: switchOf(catalog, question, all, permissions.authors),
       }
@@ -164,8 +165,8 @@ function switchOf(
 function summaryOf(
   all: readonly Asked[],
   stopped: NonNullable<Receipt['waitingFor']['formerClients']>,
-  showsKeyNames: boolean,
-): Pick<Receipt, 'nodes' | 'clients' | 'lost' | 'waitingFor'> {
+  permissions: Permissions,
+): Pick<Receipt, 'nodes' | 'clients' | 'lost' | 'waitingFor' | 'withoutEnvironment'> {
   const responses = all.flatMap(([, response]) => response ?? [])
   const sum = (count: (one: NodeReceipt) => number) => responses.reduce((total, one) => total + count(one), 0)
   const confirmed = sum((one) => one.confirmed)
@@ -177,6 +178,7 @@ function summaryOf(
   const servedForMs = Math.min(...served.map((one) => one.servedForMs ?? Number.POSITIVE_INFINITY))
   const expectedInMs = Math.max(...responses.map((one) => one.expectedInMs))
   const lost = sum((one) => one.lost?.count ?? 0)
+  const stillOn = permissions.environments ? 0 : sum((one) => one.withoutEnvironment?.count ?? 0)
   const cutOffMs = responses.flatMap((one) => one.lost?.lastCutOffMs ?? [])
   const lastCutOffMs = cutOffMs.length > 0 ? Math.min(...cutOffMs) : undefined
   const nameClients = (select: (one: NodeReceipt) => NodeReceipt['missing']) =>
@@ -186,7 +188,7 @@ function summaryOf(
       )
       .slice(0, clientsNamedMax)
       // A client that sends no name goes by that of its API key.
-      .map((client) => (showsKeyNames ? client : { ...client, name: undefined }))
+      .map((client) => (permissions.authors ? client : { ...client, name: undefined }))
   return {
     nodes: {
       total: all.length,
@@ -201,6 +203,9 @@ function summaryOf(
       unknown,
     },
     ...(lost > 0 && { lost: { count: lost, lastCutOffMs, clients: nameClients((one) => one.lost?.clients ?? []) } }),
+    ...(stillOn > 0 && {
+      withoutEnvironment: { count: stillOn, clients: nameClients((one) => one.withoutEnvironment?.clients ?? []) },
+    }),
     waitingFor: {
       nodes: all.flatMap(([{ name, url, state }, response]) =>
         response?.hasVersion ? [] : [{ name, url, reason: response ? 'earlier version' : silenceOf(state) }],
