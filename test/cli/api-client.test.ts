@@ -1,4 +1,5 @@
 import { once } from 'node:events'
+import { createServer as createHttpServer, type RequestListener } from 'node:http'
 import { type AddressInfo, createServer } from 'node:net'
 import { Readable } from 'node:stream'
 import { text } from 'node:stream/consumers'
@@ -80,4 +81,29 @@ test('a write that times out at a proxy says that it may still take effect', asy
   await expect(createApiClient({ urls: url }).request({ method: 'POST', path: '/flags' })).rejects.toThrow(
     'may still take effect',
   )
+})
+
+async function startProxy(listener: RequestListener): Promise<string> {
+  const server = createHttpServer(listener)
+  await once(server.listen(0, '127.0.0.1'), 'listening')
+  onTestFinished(() => server.close().closeAllConnections())
+  return `http://127.0.0.1:${(server.address() as AddressInfo).port}`
+}
+
+test.each([301, 302, 303, 307, 308])(
+  'behind a %i redirect, reads work and writes name the right URL',
+  async (status) => {
+    const node = await startFakeNode(200, { flags: [] })
+    const urls = await startProxy(({ url }, response) => response.writeHead(status, { location: node.url + url }).end())
+    const api = createApiClient({ urls })
+    expect(await api.request({ method: 'GET', path: '/flags' })).toEqual({ flags: [] })
+    await expect(api.request({ method: 'PATCH', path: '/flags/pay', body: '{}' })).rejects.toThrow(
+      `Set FLAGS_URL or --url to ${node.url} `,
+    )
+  },
+)
+
+test('a dropped connection points to the proxy', async () => {
+  const urls = await startProxy(({ socket }) => socket.destroy())
+  await expect(createApiClient({ urls }).request({ method: 'GET', path: '/flags' })).rejects.toThrow('connection limit')
 })

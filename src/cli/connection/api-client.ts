@@ -10,6 +10,7 @@ import { unquoted } from '../../config/unquoted.ts'
 import { CommandError, RejectedError } from '../command-error.ts'
 import { formatImpact } from '../output/impact-text.ts'
 import { warningsOf } from '../output/warnings-of.ts'
+import { type ConnectionFailure, checkRedirect, createConnectionError, findCause } from './connection-error.ts'
 
 export interface ApiRequest {
   readonly method: 'GET' | 'POST' | 'PATCH' | 'PUT' | 'DELETE'
@@ -155,11 +156,14 @@ export function createApiClient(access: Access): ApiClient {
           onSent?.(bytes)
         }),
         duplex: 'half',
+        // A stream cannot be sent twice, and `fetch` would fail without saying why.
+        redirect: 'manual',
       }),
       ...(signal && { signal }),
     })
     const hedge = hedgeRequest(classifyRequest(asked), clock)
     const response = await deliver({ path: `/api/v1${path}${search}`, asked, request, hedge, onWarning, silentMs })
+    checkRedirect(response, client.url)
     if (response.body) responses.set(response.body, response)
     const warning = response.headers.get('flags-warning')
     if (warning) onWarning?.(warning)
@@ -233,25 +237,25 @@ interface Sending {
  * accepted, because it may have taken effect.
  */
 async function sendToFirst(nodes: string[], sending: Sending): Promise<Response> {
-  const failures: string[] = []
+  const failures: ConnectionFailure[] = []
   for (const [index, node] of [...nodes].entries()) {
     const isLast = index === nodes.length - 1
     try {
       const response = await send(node, sending, isLast)
       if (response.status === 503 && !isLast && (sending.asked.method === 'GET' || (await isRefusal(response)))) {
         await response.body?.cancel()
-        failures.push(`${node} (status 503)`)
+        failures.push({ node, code: '', message: 'status 503' })
         continue
       }
       nodes.sort((a, b) => Number(b === node) - Number(a === node))
       return response
     } catch (error) {
-      const { code, message } = causeOf(error)
-      failures.push(`${node} (${tlsMistake(code, message) ?? message})`)
-      if (!repeatable.has(code)) break
+      const failure = { node, ...findCause(error) }
+      failures.push(failure)
+      if (!repeatable.has(failure.code)) break
     }
   }
-  throw new CommandError(`No node responds at ${failures.join(', ')}. Start a node, or set FLAGS_URL to a running one.`)
+  throw createConnectionError(failures)
 }
 
 /** Failures of requests that had no effect. */
@@ -290,21 +294,6 @@ async function send(node: string, sending: Sending, isLast: boolean): Promise<Re
   } finally {
     clearTimeout(timer)
   }
-}
-
-/** Explains a failure after which the address or the trusted certificates must change. */
-function tlsMistake(code: string, message: string): string | undefined {
-  if (code === 'ERR_SSL_WRONG_VERSION_NUMBER') return 'it uses http:, not https:'
-  if (code === 'UND_ERR_SOCKET') return `${message}; does it use https:?`
-  if (!/CERT|UNABLE_TO_VERIFY/.test(code)) return undefined
-  // The advice of Node.js follows a semicolon, and does not apply to the command.
-  return `${message.split(';')[0]}; set NODE_EXTRA_CA_CERTS to the CA certificate file`
-}
-
-function causeOf(error: unknown): { readonly code: string; readonly message: string } {
-  const cause = error instanceof Error && error.cause instanceof Error ? error.cause : error
-  if (!(cause instanceof Error)) return { code: '', message: String(cause) }
-  return { code: (cause as NodeJS.ErrnoException).code ?? '', message: cause.message }
 }
 
 function parseResponse(text: string, url: string): unknown {
