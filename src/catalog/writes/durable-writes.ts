@@ -131,7 +131,8 @@ export function createDurableWrites(deps: DurableWritesDeps): DurableWrites {
       )
       const options = { wantAck: wanted > 0, servedWithinMs: isAwaited ? limitMs : undefined }
       const { id, stamp } = collection.write(begun, changes, options)
-      if (alive > 1 && changes.length > registersAtOnceMax) reservations.reserve(stamp, changes)
+      const isReserved = alive > 1 && changes.length > registersAtOnceMax
+      if (isReserved) reservations.reserve(stamp, changes)
       const bytes = changes.reduce((sum, { value }) => sum + (value?.length ?? 0), 0)
       // Start listening before the write is visible here, because a fast peer can confirm first.
       const onDisks = awaitDisks(stamp, ack, wanted)
@@ -149,7 +150,7 @@ export function createDurableWrites(deps: DurableWritesDeps): DurableWrites {
         reservations.cancel(stamp)
         throw error
       }
-      fence?.afterStore(stamp)
+      fence?.afterStore(stamp, isReserved)
       ack.onStored?.()
       const here = since(now().monotonicMs)
       const serving = served && (allServed ? awaitServing(allServed, ack) : awaitServing(served, ack, stamp))

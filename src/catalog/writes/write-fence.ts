@@ -47,6 +47,8 @@ export class WriteFence {
   #peerChanges: (readonly string[])[] = []
   #wasActivating = false
   #registerKeys: readonly string[] = []
+  /** The stamp of a large write, whose resources are reserved at the peers. */
+  #reservedStamp: Stamp | undefined
   #replans = 0
   #stores = 0
   #isInOrder = true
@@ -92,7 +94,7 @@ export class WriteFence {
   /** Throws if the write has to start over, which it can only do before its first store. */
   beforeStore(registerKeys: readonly string[]): void {
     this.#registerKeys = registerKeys
-    const changed = this.#peerChanges.flat().filter((key) => !isLogKey(key) && !isSwitch(key))
+    const changed = this.#listPeerEdits()
     const [isBehind, conflicts] = [this.#isBehind(), this.#conflictsWith(changed)]
     if (this.#stores === 0) {
       if (isBehind) throw new NodeBehind()
@@ -103,7 +105,9 @@ export class WriteFence {
   }
 
   /** Throws NOT_READY if peers have replaced the whole write while the disk was storing it, so a retry is safe. */
-  afterStore(stamp: Stamp): void {
+  afterStore(stamp: Stamp, isReserved: boolean): void {
+    const isUndisturbed = isReserved && this.#stores === 0 && !this.#sharesResource(this.#listPeerEdits())
+    this.#reservedStamp = isUndisturbed ? stamp : undefined
     if (this.#stores++ > 0 || this.#peerChanges.length === 0) return
     const written = this.#registerKeys.filter((key) => !isLogKey(key))
     // A switch-off may have replaced a switch, and a retry must not undo that.
@@ -130,13 +134,24 @@ export class WriteFence {
   /** False if the write can conflict with one at another node. Call it before `end`. */
   ranInOrder(): boolean {
     const { collection, now } = this.#deps
-    const wasKept = this.extendTurn() || this.#stores === 0
+    const wasKept = this.extendTurn() || this.#stores === 0 || this.#hasReservationHeld()
     const reachesAll = this.isUnanimous && collection.silentPeers(peerWaitMs).length === 0
     return this.#isInOrder && wasKept && reachesAll && collection.fault(now()) !== 'behind'
   }
 
   end(): void {
     this.#turn?.end()
+  }
+
+  /** A large write outlasts its turn, which only matters if a peer has changed one of its own resources. */
+  #hasReservationHeld(): boolean {
+    const stamp = this.#reservedStamp
+    const isIntact = (key: string) => isLogKey(key) || this.#deps.collection.get(key)?.stamp === stamp
+    return stamp !== undefined && this.#registerKeys.every(isIntact)
+  }
+
+  #listPeerEdits(): readonly string[] {
+    return this.#peerChanges.flat().filter((key) => !isLogKey(key) && !isSwitch(key))
   }
 
   #isBehind(): boolean {
@@ -148,11 +163,15 @@ export class WriteFence {
   #conflictsWith(changed: readonly string[]): boolean {
     const { collection, feed } = this.#deps
     if (this.#wasActivating && feed.activation() === undefined) return true
-    if (changed.length === 0) return false
-    const resources = new Set(changed.map((key) => resourceOf(key) ?? key))
     // The write can refer to a deleted flag or segment, or depend on a revoked key.
     const hasDeletion = changed.some((key) => collection.get(key)?.value === null)
-    return hasDeletion || this.#registerKeys.some((key) => resources.has(resourceOf(key) ?? key))
+    return hasDeletion || this.#sharesResource(changed)
+  }
+
+  #sharesResource(changed: readonly string[]): boolean {
+    if (changed.length === 0) return false
+    const resources = new Set(changed.map((key) => resourceOf(key) ?? key))
+    return this.#registerKeys.some((key) => resources.has(resourceOf(key) ?? key))
   }
 }
 
