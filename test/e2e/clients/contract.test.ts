@@ -215,8 +215,6 @@ describe('a client', () => {
 
   test('is reported as lost while it is cut off, until it returns to any node', heavy, async () => {
     const { balancer, send, run, client, moveClientsTo } = await startBalanced({ count: 2 })
-    // Behind a visible proxy, this would take 130 seconds.
-    balancer.forwardsAddress = false
     moveClientsTo(1)
     const group = await ClientGroup.start({ ...client, discover: false })
     const reach = () => send('GET', '/flags/pay/reach')
@@ -231,7 +229,7 @@ describe('a client', () => {
     expect(await reach()).not.toHaveProperty('lost')
   })
 
-  test('holds up a receipt while a proxy turns it away, but not after it closes', heavy, async () => {
+  test('is reported as lost while a proxy turns it away, but not after it closes', heavy, async () => {
     const { balancer, send, run, client } = await startBalanced({ count: 2 })
     balancer.intercepts = ({ headers }) => {
       headers.forwarded = 'for=127.0.0.1'
@@ -244,14 +242,15 @@ describe('a client', () => {
     balancer.intercepts = (_request, response) => !!response.writeHead(429, { 'retry-after': '86400' }).end()
     balancer.closeConnections()
     await group.expectSoon(status, { state: 'stale' })
-    const { code, out, err } = await run('off', 'pay', '--wait', '--timeout', '2s')
-    expect([code, out + err]).toEqual([1, expect.stringContaining(`0 of ${group.clients} `)])
+    const { code, out, err } = await run('off', 'pay', '--wait', '--timeout', '70s')
+    expect([code, out + err]).toEqual([0, expect.stringContaining(`lost contact with ${group.clients} clients`)])
     await group.expectNow(flag('pay'), { value: true })
 
     balancer.intercepts = () => false
     await group.each(route('/close'))
     // gunicorn's master keeps its own client.
-    expect(await countClients()).toMatchObject({ total: group.clients - group.services.length })
+    const { clients, lost } = await send('GET', '/flags/pay/reach')
+    expect(clients.total + (lost?.count ?? 0)).toBe(group.clients - group.services.length)
   })
 
   test('starts from its cache without a node, and replaces a damaged cache', heavy, async () => {

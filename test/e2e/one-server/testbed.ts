@@ -32,7 +32,6 @@ export async function startService({
   const balancer = {
     url: '',
     holdsStreams: false,
-    forwardsAddress: true,
     refuses: (_request: IncomingMessage): boolean => false,
     /** Returns true if it has answered instead of a node. */
     intercepts: (_request: IncomingMessage, _response: ServerResponse): boolean => false,
@@ -51,7 +50,7 @@ export async function startService({
     const body = await buffer(incoming).catch(() => '')
     if (balancer.refuses(incoming)) return void outgoing.writeHead(503).end('{"code":"NOT_READY"}')
     if (balancer.intercepts(incoming, outgoing)) return
-    const headers = { ...incoming.headers, ...(balancer.forwardsAddress && { 'x-forwarded-for': '127.0.0.1' }) }
+    const headers = { ...incoming.headers, 'x-forwarded-for': '127.0.0.1' }
     await balancer.delay(incoming)
     const first = balancer.choose(incoming)
     for (const attempt of mesh.nodes.keys()) {

@@ -11,6 +11,8 @@ import { type LaunchOptions, type NodeProcess, spawnMain, whenReady } from './la
 
 export interface RelayedMeshOptions extends LaunchOptions {
   readonly count: number
+  /** The ports at which clients reach the nodes. Default: free ones. */
+  readonly httpPorts?: readonly number[]
   readonly args?: readonly string[]
   readonly delayMs?: RelayedMesh['delayMs']
 }
@@ -42,12 +44,20 @@ export class RelayedMesh {
 
   /** Resolves when all nodes see each other. Call `close` also if it fails. */
   async start(): Promise<void> {
-    for (let index = 0; index < this.#options.count; index++) {
-      const relayed = { relayedHttp: await this.#relayTcp(index), relayedMesh: await this.#relayUdp(index) }
-      this.#ports.push({ ...relayed, http: await freeTcpPort(), mesh: await freeUdpPort() })
-      await this.startNode(index)
-    }
+    for (let index = 0; index < this.#options.count; index++) await this.addNode(index)
     await convergence(this.nodes, this.#options.env?.FLAGS_ADMIN_KEY)
+  }
+
+  /** Starts a node at a new mesh address. */
+  async addNode(index: number): Promise<void> {
+    const relayed = { relayedHttp: await this.#relayTcp(index), relayedMesh: await this.#relayUdp(index) }
+    const http = this.#options.httpPorts?.[index] ?? (await freeTcpPort())
+    this.#ports[index] = { ...relayed, http, mesh: await freeUdpPort() }
+    await this.startNode(index)
+  }
+
+  dataDir(index: number): string {
+    return join(this.#directory, `${index}`)
   }
 
   node(index: number): NodeProcess {
@@ -61,14 +71,7 @@ export class RelayedMesh {
       .filter((_ports, other) => other !== index)
       .map((ports) => `127.0.0.1:${ports.relayedMesh}`)
     const args = [
-      ...[
-        '--name',
-        `node-${index}`,
-        '--cluster',
-        basename(this.#directory),
-        '--data-dir',
-        join(this.#directory, `${index}`),
-      ],
+      ...['--name', `node-${index}`, '--cluster', basename(this.#directory), '--data-dir', this.dataDir(index)],
       ...['--host', '127.0.0.1', '--port', `${http}`, '--mesh-port', `${mesh}`, '--multicast', 'off'],
       ...['--advertise', `127.0.0.1:${relayedMesh}`, '--advertise-port', `${relayedHttp}`],
       ...(seeds.length > 0 ? ['--seeds', seeds.join()] : ['--new-mesh']),
@@ -91,6 +94,8 @@ export class RelayedMesh {
     const socket = createSocket({ type: 'udp4', recvBufferSize: 4 << 20 }).bind(0, '127.0.0.1')
     this.#relays.push(socket)
     socket.on('message', (datagram, { port }) => {
+      // Nobody answers at the address of a replaced node.
+      if (this.#ports[to]?.relayedMesh !== socket.address().port) return
       const from = this.#ports.findIndex(({ mesh }) => mesh === port)
       this.#after(this.delayMs(from, to), () => socket.send(datagram, this.#ports[to]?.mesh, '127.0.0.1'))
     })

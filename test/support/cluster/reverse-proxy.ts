@@ -31,7 +31,7 @@ const nginx: Setup = {
   file: (documented, { directory, plainPort }) => `
     daemon off;
     pid ${directory}/pid;
-    events {}
+    ${documentedBelow('Connection limit')}
     http {
       access_log off;
       ${['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi'].map((name) => `${name}_temp_path ${directory}/${name};`).join('\n')}
@@ -47,7 +47,12 @@ const nginx: Setup = {
 const setups: Readonly<Record<string, Setup>> = {
   nginx,
   'nginx-prefix': { ...nginx, heading: 'nginx below a prefix', prefix: '/tools/flags' },
-  haproxy: { heading: 'HAProxy', file: (documented) => documented, command: (file) => ['haproxy', '-db', '-f', file] },
+  haproxy: {
+    heading: 'HAProxy',
+    // Only root can switch users.
+    file: (documented) => documented.replace(/^ {2}(user|group) .*\n/gm, ''),
+    command: (file) => ['haproxy', '-db', '-f', file],
+  },
   caddy: {
     heading: 'Caddy',
     file: (documented) => {
@@ -91,6 +96,13 @@ export async function createProxy(
   const place = { directory, port: await freeTcpPort(), plainPort: await freeTcpPort() }
   const documented = documentedBelow(setup.heading)
     .replace('10.0.0.5:80', `${host}:${place.port}`)
+    // Repeat the third node's `server` lines for any further nodes.
+    .replace(/^ +server .*10\.0\.1\.3:.*\n/gm, (line) =>
+      nodeAddresses
+        .slice(2)
+        .map((address, index) => line.replace('server c', `$&${index}`).replace('10.0.1.3:8080', address))
+        .join(''),
+    )
     .replace(/10\.0\.1\.(\d):8080/g, (_, number) => nodeAddresses[number - 1] as string)
   if (/\b10\.\d+\.\d+\.\d+/.test(documented))
     throw new Error(`The configuration of ${name} still has an example address.`)
@@ -129,7 +141,7 @@ export async function createProxy(
 }
 
 function documentedBelow(heading: string): string {
-  const [, block] = /^```\w+\n(.*?)^```$/ms.exec(page.split(`\n## ${heading}\n`)[1] ?? '') ?? []
+  const [, block] = /^```\w+\n(.*?)^```$/ms.exec(page.split(`## ${heading}\n`)[1] ?? '') ?? []
   if (block === undefined) throw new Error(`docs/reference/proxies.md has no configuration below "${heading}".`)
   return block
 }
