@@ -34,7 +34,9 @@ test('two live nodes on copies of one directory are named to both, and to the ot
     expect((await ask(node, 'POST', '/flags', { key: `by-twin-${i}` }))?.status).toBe(201)
   }
 
-  expect((await meshOf(bystander)).hints).toContainEqual(expect.stringContaining('restart one of them'))
+  expect(await meshOf(bystander)).toMatchObject({
+    hints: expect.arrayContaining([expect.stringContaining('restart one of them')]),
+  })
   await twins[1]?.end('SIGTERM')
   expect((await meshOf(await startNode({ dataDir: copy, cluster }))).self.id).not.toBe(self.id)
 })
