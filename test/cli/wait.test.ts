@@ -194,7 +194,9 @@ test.each([
     const file = join(makeDirectory(), 'flags.json')
     async function load(isOn: boolean): Promise<void> {
       writeFileSync(file, JSON.stringify(vendorFiles[vendor](isOn)))
-      expect(await run(command, file, '--yes', ...scope)).toMatchObject({ code: 0 })
+      expect(await run(command, ...(command === 'apply' ? ['-f'] : []), file, '--yes', ...scope)).toMatchObject({
+        code: 0,
+      })
     }
     await load(true)
     const flags = await connect({ urls, apiKey: adminKey, environment: scope[1] })
@@ -228,3 +230,18 @@ test.each([
   for (const name of ['default', 'production']) expect(await turnOff(name)).toMatchObject({ code: 0 })
   expect(flags.isEnabled('pay')).toBe(false)
 })
+
+test.each([true, false])(
+  'after init, a flagd file that starts with enabled=%s still imports and applies',
+  heavy,
+  async (isOn) => {
+    const { run } = await createMeshWithout(0)
+    await run('init', 'staging', 'production')
+    const file = join(makeDirectory(), 'flags.json')
+    for (const state of [isOn, !isOn, isOn]) {
+      writeFileSync(file, JSON.stringify(vendorFiles.flagd(state)))
+      expect(await run('import', file, '--yes', '-e', 'default')).toMatchObject({ code: 0 })
+      expect(await run('apply', '-f', file, '--yes')).toMatchObject({ code: 0 })
+    }
+  },
+)

@@ -20,6 +20,8 @@ export interface DefinitionFiles {
   readonly ambiguous: readonly AmbiguousNumber[]
   /** True if one file is an export that ends before its segments. */
   readonly lacksSegments: boolean
+  /** The flags in `document` whose format has no off variation. */
+  readonly lackingOffVariation: ReadonlySet<unknown>
   /** Adds the file to a fault that a node reported. */
   placed(issue: InputIssue): InputIssue
 }
@@ -42,6 +44,7 @@ export async function readDefinitions(
   const origins: Record<Section, string[]> = { flags: [], segments: [] }
   const warnings = ignored.map((file) => `${file} was ignored: only .json, .yaml and .yml are read`)
   const ambiguous: AmbiguousNumber[] = []
+  const lackingOffVariation = new Set<unknown>()
   let isPartial = false
   for (const file of files) {
     const content = await readText(file, { mayBeEmpty: files.length > 1 })
@@ -61,7 +64,9 @@ export async function readDefinitions(
       isPartial = true
       warn(lacksSegmentsWarning)
     }
-    const known = await Promise.all(parts.map((part) => translated(part, { file, namespace, warn })))
+    const known = await Promise.all(
+      parts.map((part) => translated(part, { file, namespace, warn, lackingOffVariation })),
+    )
     for (const [section, definition] of known.flatMap((part) => withSections(part, file))) {
       document[section].push(definition)
       origins[section].push(file)
@@ -77,6 +82,7 @@ export async function readDefinitions(
     warnings,
     ambiguous,
     lacksSegments: isPartial,
+    lackingOffVariation,
     placed({ path: place, message }) {
       const [, section, index, rest = ''] = /^(flags|segments)\[(\d+)\](.*)$/s.exec(place) ?? []
       const file = origins[section as Section]?.[Number(index)]
@@ -127,20 +133,22 @@ function checked(part: unknown): unknown {
 }
 
 interface Origin {
+  readonly lackingOffVariation: Set<unknown>
   readonly file: string
   readonly namespace: string
   readonly warn: (warning: string) => void
 }
 
 /** Returns a document of another server in the format of Flags. */
-async function translated(part: unknown, { file, namespace, warn }: Origin): Promise<unknown> {
+async function translated(part: unknown, { file, namespace, warn, lackingOffVariation }: Origin): Promise<unknown> {
   const format = detectFormat(part)
   if (format === 'flags') return part
   const { importers } = await import('../../features/importers.ts')
   const { vendorSteps } = await import('../../formats/vendor-import.ts')
   try {
-    const { document, warnings } = runAtOnce(vendorSteps(importers, format, part, namespace))
+    const { document, coverage, warnings } = runAtOnce(vendorSteps(importers, format, part, namespace))
     for (const { path, message } of warnings) warn(`${path} ${message}`.trimStart())
+    if (coverage.lacksOffVariation) for (const flag of document.flags) lackingOffVariation.add(flag)
     return document
   } catch (error) {
     if (!(error instanceof FlagsError)) throw error

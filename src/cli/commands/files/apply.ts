@@ -1,6 +1,10 @@
 import { type Command, InvalidArgumentError, Option } from 'commander'
+import { withOffVariation } from '../../../authoring/edits/with-off-variation.ts'
+import type { Flag, FlagDefinition } from '../../../evaluation/model/model.ts'
 import { lacksSegmentsError } from '../../../formats/export-marks.ts'
 import { CommandError, RejectedError } from '../../command-error.ts'
+import { readDeclaredEnvironments } from '../../connection/read-environments.ts'
+import { readPages } from '../../connection/read-pages.ts'
 import { addConnectionOptions, parseCount, reasonOption, type Session, type Start } from '../../connection/session.ts'
 import { confirmed } from '../../input/confirm.ts'
 import { type DefinitionFiles, readDefinitions } from '../../input/definition-files.ts'
@@ -91,7 +95,7 @@ function parseExitCode(text: string): number {
 }
 
 async function definitionsIn(session: Session, { file, prune }: ApplyOptions): Promise<DefinitionFiles> {
-  const files = await readDefinitions(file, session.namespace, { prune })
+  const files = await addOffVariations(session, await readDefinitions(file, session.namespace, { prune }))
   files.warnings.forEach(session.warn)
   await useStoredForms(session, files.document, files.ambiguous)
   return files
@@ -137,4 +141,23 @@ async function post(
   } catch (error) {
     throw error instanceof RejectedError ? error.with(error.faults.map(placed)) : error
   }
+}
+
+/**
+ * Completes flagd and GO Feature Flag files as an import does. After `init`, each flag keeps its stored off variation
+ * instead, because the declared environments inherit it, and these files cannot name them.
+ */
+async function addOffVariations(session: Session, files: DefinitionFiles): Promise<DefinitionFiles> {
+  const { document, lackingOffVariation } = files
+  if (lackingOffVariation.size === 0) return files
+  const isInitialized = (await readDeclaredEnvironments(session)).length > 0
+  const stored = isInitialized ? await readPages<Flag>(session.api, 'flags', { namespace: session.namespace }) : []
+  const offVariations = new Map(stored.map(({ key, offVariation }) => [key, offVariation]))
+  function complete(flag: FlagDefinition): FlagDefinition {
+    if (!offVariations.has(flag.key)) return withOffVariation(flag)
+    const offVariation = offVariations.get(flag.key)
+    return offVariation !== undefined && Object.hasOwn(flag.variations, offVariation) ? { ...flag, offVariation } : flag
+  }
+  const flags = document.flags.map((flag) => (lackingOffVariation.has(flag) ? complete(flag as FlagDefinition) : flag))
+  return { ...files, document: { ...document, flags } }
 }
