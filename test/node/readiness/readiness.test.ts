@@ -160,10 +160,28 @@ test('a node that has just begun to catch up does not outrank the peer whose cha
 
 test.each<[string, Partial<World>]>([
   ['the others have not noticed its return', { claim: group(2) }],
+  [
+    'it has only found the peer that the load balancer does not pick',
+    { live: 1, dead: 1, claim: group(2, { id: '1' }) },
+  ],
   ['its peers are still being checked', { claim: healthy, areChecked: false }],
 ])('a reconnected node stays out while %s', async (_name, change) => {
   const { after } = start()
   await after({ live: 0, dead: 2, claim: group(2) })
   expect(await after({ live: 2, dead: 0, ...change })).toBe(faults.catchingUp.reason)
   expect(await after({}, 10_000)).toBeUndefined()
+})
+
+test.each([
+  ['nothing', undefined],
+  ['another cluster', { ...healthy, id: '' }],
+])('a node warns while %s answers at its public URL', async (_name, claim) => {
+  const { readiness, after } = start()
+  const url = 'https://flags.example.com'
+  await after({ claim }, 15_000)
+  expect(readiness.hints(url)).toEqual([])
+  await after({}, 10_000)
+  expect(readiness.hints(url)).toEqual([expect.stringContaining(url)])
+  await after({ claim: healthy }, 10_000)
+  expect(readiness.hints(url)).toEqual([])
 })
