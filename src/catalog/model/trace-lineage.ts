@@ -1,7 +1,10 @@
+import { unlinkOverrides } from '../../authoring/edits/repoint-segments.ts'
 import { findRelease, isSamePlan } from '../../authoring/releases/plan.ts'
 import { releaseState } from '../../authoring/releases/states.ts'
+import { pickTargeting, settingsIn } from '../../evaluation/model/effective-settings.ts'
 import type { FlagDefinition } from '../../evaluation/model/model.ts'
 import { rolloutIn } from '../../evaluation/model/served.ts'
+import { sameJson } from '../../evaluation/model/values/same-json.ts'
 import type { Lineage } from '../../evaluation/ruleset/envelope.ts'
 import type { Authorship } from '../../evaluation/ruleset/registers.ts'
 import type { Ruleset } from '../../evaluation/ruleset/ruleset.ts'
@@ -20,14 +23,22 @@ export function traceLineage(
   nowMs: number,
 ): Lineage | undefined {
   const [kind, environment = ''] = part.split('|')
-  const last =
-    kind === 'targeting' && authorship.parts?.[part] && ruleset.lastWrites(after.namespace, after.key, environment)
+  const last = kind === 'targeting' && ruleset.lastWrites(after.namespace, after.key, environment)
   if (!last) return undefined
-  const { targeting, follows = targeting, began = targeting } = last
+  const { targeting, follows = targeting, began = targeting, edited = targeting } = last
+  if (onlyRepoints(before, after, environment)) return { began, edited }
+  if (!authorship.parts?.[part]) return undefined
   const state = releaseState(before, environment, nowMs)
   const continues =
     (state === 'running' || state === 'suspended') &&
     releaseState(after, environment, nowMs) !== 'paused' &&
     isSamePlan(findRelease(rolloutIn(before, environment)), findRelease(rolloutIn(after, environment)))
   return { follows: authorship.isAutomatic ? follows : undefined, began: continues ? began : undefined }
+}
+
+/** True if an environment's targeting only switches between shared segments and their overrides. */
+function onlyRepoints(before: FlagDefinition, after: FlagDefinition, environment: string): boolean {
+  const former = pickTargeting(settingsIn(before, environment).targeting)
+  const next = pickTargeting(settingsIn(after, environment).targeting)
+  return !sameJson(former.rules, next.rules) && sameJson(unlinkOverrides(former), unlinkOverrides(next))
 }

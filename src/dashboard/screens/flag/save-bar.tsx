@@ -1,5 +1,6 @@
 import { useState } from 'preact/hooks'
 import { environmentsAffected } from '../../../authoring/edits/affected.ts'
+import { clusterNow } from '../../../base/cluster-clock.ts'
 import { settingsIn } from '../../../evaluation/model/effective-settings.ts'
 import { Problem } from '../../api/client.ts'
 import type { Flag, Warning } from '../../api/types.ts'
@@ -28,6 +29,7 @@ import { flipping } from '../../state/flip.ts'
 import { environment, environments, flags, isProduction } from '../../state/scope.ts'
 import { showWritten } from '../../state/undo.ts'
 import { texts } from '../../texts.ts'
+import { forkVariations, listEditedVariations } from './fork-variations.ts'
 import { MergeDialog } from './merge-dialog.tsx'
 
 const t = texts.save
@@ -53,7 +55,7 @@ function Bar({ draft }: { readonly draft: Draft }) {
   const isFlipping = [...flipping.value.keys()].some((name) => name.startsWith(`${base.key}|`))
   // The verdict on a correction arrives later. Until then, the node validates the save.
   const isRejected = verdict.value?.problem !== undefined && verdict.value.draft === draft
-  const affected = environmentsAffected(base, mine, environments.value)
+  const affected = environmentsAffected(base, mine, environments.value, clusterNow())
   const touchesProduction = affected.some(isProduction)
   const needsMerge = problem instanceof Problem && problem.status === 412
   async function save(): Promise<void> {
@@ -79,6 +81,7 @@ function Bar({ draft }: { readonly draft: Draft }) {
       }}
     >
       {affected.length > 0 && <PatchPreview patches={listPatches(draft)} isBrief />}
+      <SharedNotice draft={draft} affected={affected} />
       {isOpen && <Review draft={draft} />}
       {problem && !needsMerge && <ErrorMessage problem={problem} />}
       <Summary draft={draft} isOpen={isOpen} onToggle={() => setOpen(!isOpen)} />
@@ -105,6 +108,28 @@ function Bar({ draft }: { readonly draft: Draft }) {
       </button>
       {needsMerge && <MergeDialog draft={draft} onClose={() => setProblem(undefined)} />}
     </form>
+  )
+}
+
+/** Names the other environments that a draft reaches, and offers to keep an edited value out of them. */
+function SharedNotice({
+  draft: { base, mine },
+  affected,
+}: {
+  readonly draft: Draft
+  readonly affected: readonly string[]
+}) {
+  const selected = environment.value
+  const others = affected.filter((name) => name !== selected)
+  if (others.length === 0) return null
+  const editedElsewhere = others.flatMap((name) => listEditedVariations(base, mine, name))
+  const edited = listEditedVariations(base, mine, selected).filter((name) => editedElsewhere.includes(name))
+  const fork = () => setDraft({ base, mine: { ...mine, ...forkVariations(base, mine, selected, edited) } })
+  return (
+    <p class="note shared">
+      {editedElsewhere.length > 0 && t.valuesAreShared} {t.alsoReaches(others)}{' '}
+      {edited.length > 0 && selected !== 'default' && <Button onClick={fork}>{t.asNewVariation(selected)}</Button>}
+    </p>
   )
 }
 
