@@ -85,7 +85,7 @@ async function drawDesktop(page: Tab): Promise<void> {
 
   await page.getByRole('button', { name: 'Save to production' }).click()
   await page
-    .getByText(/Saved on 5 nodes in \d+ ms/)
+    .getByText(/Saved on 5 nodes/)
     .first()
     .waitFor()
   await page.getByRole('link', { name: 'History' }).click()

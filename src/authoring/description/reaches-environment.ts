@@ -1,4 +1,5 @@
 import type { FlagDefinition } from '../../evaluation/model/model.ts'
+import { parseOverrideKey } from '../../evaluation/model/override-keys.ts'
 import { stepsMs } from '../../evaluation/model/served.ts'
 import { environmentsAffected } from '../edits/affected.ts'
 import { environmentOfEntry } from './entry-text.ts'
@@ -13,7 +14,7 @@ type LoggedWrite = Parameters<typeof environmentOfEntry>[0] & {
 /** Returns whether a change can alter what users get in an environment, or the rules for changing it. */
 export function reachesEnvironment(entry: LoggedWrite, environment: string): boolean {
   const { kind, before, after, stops = [] } = entry
-  if (kind === 'segment') return true
+  if (kind === 'segment') return (parseOverrideKey(entry.key)?.environment ?? environment) === environment
   if (kind !== 'flag') return environmentOfEntry(entry) === environment
   if (!before || !after || stops.some((stop) => stop.environment === environment)) return true
   const [was, is] = [before, after] as unknown as [FlagDefinition, FlagDefinition]

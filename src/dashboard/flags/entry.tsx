@@ -10,6 +10,7 @@ import { reachesEnvironment } from '../../authoring/description/reaches-environm
 import { isolated } from '../../authoring/description/words.ts'
 import { undoWithoutApprovalMs } from '../../base/limits.ts'
 import { isProduction } from '../../base/production.ts'
+import { describeSegmentKey, toSharedKey } from '../../evaluation/model/override-keys.ts'
 import { loggedStopTexts } from '../../evaluation/model/stop.ts'
 import type { AuditEntry, Flag } from '../api/types.ts'
 import { type Difference, differences } from '../changes/lines.ts'
@@ -57,7 +58,9 @@ export function Entry({ entry, showsKey, hasDetails, children }: EntryProps) {
       <Moment at={entry.at} />
       <div class="about">
         <p class="what">
-          {showsKey && !sentence && <Subject entry={entry} linked={isUpdate ? linked : environment.value} />}{' '}
+          {showsKey && !sentence && (
+            <Subject entry={entry} linked={isUpdate || entry.kind === 'segment' ? linked : environment.value} />
+          )}{' '}
           {sentence ?? change ?? (entry.explains ? t.reasonAdded : changeVerb(entry))}
           {isUpdate && more.length > 0 && <span class="quiet"> {t.more(more.length)}</span>}{' '}
           {isUpdate && <Reached names={reached} />}
@@ -167,7 +170,7 @@ function Subject({ entry, linked }: { readonly entry: AuditEntry; readonly linke
   if (kind === 'segment')
     return (
       <>
-        {t.kinds[kind]} <ScopedLink {...link} path={segmentPath(key)} />
+        {t.kinds[kind]} <ScopedLink {...link} name={describeSegmentKey(key)} path={segmentPath(toSharedKey(key))} />
       </>
     )
   const about = after ?? before

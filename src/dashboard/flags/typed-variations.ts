@@ -15,10 +15,10 @@ export interface TypedVariation {
   readonly isStored?: boolean
 }
 
-/** Returns the variations that a new flag of this type starts with. */
+/** Returns the variations that a new flag of this type starts with. It serves the first while it is off. */
 export function firstVariations(type: FlagType): readonly TypedVariation[] {
-  const values = { boolean: ['true', 'false'], string: ['', ''], number: ['1', '0'], json: ['{}', '{}'] }[type]
-  return ['on', 'off'].map((name, index) => ({ name, text: values[index] as string }))
+  const values = { boolean: ['false', 'true'], string: ['', ''], number: ['0', '1'], json: ['{}', '{}'] }[type]
+  return ['off', 'on'].map((name, index) => ({ name, text: values[index] as string }))
 }
 
 export function typedVariations(type: FlagType, variations: Readonly<Record<string, Json>>): readonly TypedVariation[] {

@@ -1,6 +1,6 @@
 /** The screens that the page loads after the list of flags. */
 
-export { AuditScreen, AuditScreen as NowScreen } from './audit.tsx'
+export { AuditScreen } from './audit.tsx'
 export { ConflictsScreen } from './conflicts.tsx'
 export { EnvironmentsScreen } from './environments/environments.tsx'
 export { FlagScreen } from './flag/flag.tsx'

@@ -1,8 +1,9 @@
 import type { InputIssue } from '../../base/errors.ts'
 import { defaultEnvironment, pickTargeting } from './effective-settings.ts'
 import { definitionProperties, pickProperties, switchProperties } from './flag-properties.ts'
-import type { EnvironmentSettings, FlagDefinition, FlagType, Json, Targeting } from './model.ts'
+import type { EnvironmentSettings, FlagDefinition, Json, Targeting } from './model.ts'
 import type { FlagDocument } from './schema.ts'
+import { inferType } from './values/infer-type.ts'
 import { percentageServe } from './values/percentage.ts'
 import { joinPath, withoutUndefined } from './values/well-formed.ts'
 
@@ -35,14 +36,6 @@ export function toDefinition(namespace: string, document: FlagDocument, issues: 
     ...top,
     environments: environments.length > 0 ? Object.fromEntries(environments) : undefined,
   })
-}
-
-/** Goes by the values. A boolean among other values is probably a typo, which the type warning then points out. */
-export function inferType(variations: Readonly<Record<string, Json>> = {}): FlagType {
-  const types = new Set(Object.values(variations).map((value) => typeof value))
-  if (types.size === 0 || types.has('boolean')) return 'boolean'
-  const [only] = types
-  return types.size === 1 && (only === 'string' || only === 'number') ? only : 'json'
 }
 
 type ShortForms = Pick<FlagDocument, 'rolloutPercentage' | 'rollout_percentage'>

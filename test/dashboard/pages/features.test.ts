@@ -11,7 +11,7 @@ test('the tabs and screens of features lie between those of the core', async () 
   await page.text(/No evaluations in/)
   expect(labels('.tabs a')).toEqual(['Targeting', 'Playground', 'Code', 'History', 'Usage', 'Experiment', 'JSON'])
   expect(labels('.side a .lbl').join(', ')).toBe(
-    'Flags, Rollouts, User, Recent changes, Segments, Environments, Stale flags, API keys, People, Webhooks, Import, Audit log, Cluster, Conflicts',
+    'Flags, Rollouts, User, Recent changes, Segments, Environments, Stale flags, API keys, People, Webhooks, Import, Cluster',
   )
   await expect.poll(() => document.title).toMatch(/^checkout · Usage · /)
 })

@@ -111,24 +111,24 @@ test('the better variation of an experiment is served to everyone with one click
   expect((await node.send('GET', '/flags/banner')).json).not.toHaveProperty('experiment')
 })
 
-test('a release in four steps takes seven clicks', async () => {
+test('a launch in steps still turns the flag on after its first step is canceled', async () => {
   const node = await createTestbed()
   await node.send('POST', '/flags', { key: 'checkout' })
   const page = await openPage(node, '/ui/flags/checkout')
-  await page.click('Schedule a change')
-  // The fields suggest the next share, a day later.
-  for (const percent of [10, 25, 50, 100]) {
-    await page.click('Add step')
-    await page.text(new RegExp(`${percent}%.*Start`))
+  for (const audience of ['percentage', 'everyone']) {
+    await page.click('Schedule a change')
+    await page.enter('Who gets it', audience)
+    await page.click(/^Schedule$/)
+    await page.text(audience === 'everyone' ? /On for 10%.*On for everyone/ : /Upcoming changes.*On for 10%/)
+    await expect.poll(page.buttons).not.toContain('Discard')
   }
-  await page.click('checkout in default')
-  await page.click(/^Turn on/)
-  const rollout = async () => {
-    const { json } = await node.send('GET', '/flags/checkout')
-    const { enabled, fallthrough } = json as { enabled: boolean; fallthrough: { rollout?: { schedule: object[] } } }
-    return [enabled, fallthrough.rollout?.schedule.length]
-  }
-  await expect.poll(rollout).toEqual([true, 4])
+  await page.click(/^Cancel the change/, 0)
+  await page.click(/^Save/)
+  const stored = () => node.catalog.flags.get('default', 'checkout')
+  await expect
+    .poll(stored)
+    .toMatchObject({ fallthrough: { rollout: { schedule: [{ weights: [{ variation: 'on' }] }] } } })
+  await page.text(/Upcoming changes[^%]*On for everyone/)
 })
 
 test('a percentage that SDKs of Unleash cannot evaluate is corrected with one click before it is saved', async () => {

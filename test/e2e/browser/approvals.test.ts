@@ -64,7 +64,7 @@ test('a person proposes a change of a protected environment, and another one app
   expect(await accessibilityFaults(bob)).toEqual([])
   await bob.getByRole('link', { name: 'new-checkout' }).focus()
   await bob.keyboard.press('Enter')
-  await bob.getByText(/60% of users in production get the variation on/).waitFor()
+  await bob.getByText(/making it 60%/).waitFor()
   expect(await accessibilityFaults(bob)).toEqual([])
   await bob.getByLabel('Comment').focus()
   await bob.keyboard.type('go ahead')
@@ -169,6 +169,7 @@ test('a team member releases to staff and then to everyone, and handles an incid
   const tile = (text: string | RegExp) => cleo.locator('.tile.selected').getByText(text).waitFor()
 
   await press('Add rule')
+  await cleo.getByLabel('Attribute').fill('country')
   await cleo.getByLabel('Values').fill('IS')
   await cleo.getByLabel('Values').press('Tab')
   await press(/^Save/)
@@ -187,7 +188,7 @@ test('a team member releases to staff and then to everyone, and handles an incid
 
   await press('Pause')
   await cleo.getByText('5% of users keep the feature').waitFor()
-  await press(/^Kill switch$/)
+  await press(/^Kill switch in production/)
   await cleo.getByRole('dialog').locator('[type=submit]').click()
   await tile('Off')
   await cleo.getByText(/In effect on 1 of 1/).waitFor()

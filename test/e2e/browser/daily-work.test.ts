@@ -47,7 +47,7 @@ test('turning a flag on in production asks first and shows who is affected, turn
   const production = page.getByRole('switch', { name: 'gift-cards in production' })
   await production.click()
   const dialog = page.getByRole('dialog', { name: 'Turn on gift-cards?' })
-  await dialog.getByText('100% of users in production get the variation on').waitFor()
+  await dialog.getByText('Everyone gets the feature').waitFor()
   await dialog.getByText('1 evaluation in the last 24 hours.').waitFor()
   expect(await production.getAttribute('aria-checked')).toBe('false')
   await page.keyboard.type('ready for the holidays')
@@ -86,7 +86,7 @@ test('Ctrl S saves the text of the focused field, and fields suggest existing na
   expect(await suggestions.count()).toBe(1)
   await owner.fill('growth')
   await page.keyboard.press('Control+s')
-  await page.locator('.toast', { hasText: /Saved in/ }).waitFor()
+  await page.locator('.toast', { hasText: /\. Saved/ }).waitFor()
   expect(await mesh.call(0, 'GET', '/flags/gift-cards')).toMatchObject({ owner: 'growth' })
   await page.getByLabel('Add existing tag').selectOption('seasonal')
   await page.keyboard.press('Control+s')
@@ -153,17 +153,19 @@ test('a new environment, a flag with three variations and its rules need no JSON
   await page.getByRole('heading', { name: 'theme' }).waitFor()
   await page.getByRole('button', { name: 'Add rule' }).click()
   expect(await page.getByRole('alert').count()).toBe(0)
+  await page.getByLabel('Attribute').fill('country')
   await page.getByLabel('Values (comma-separated)').fill('DE')
   await page.getByRole('button', { name: 'Add prerequisite' }).click()
   await page.getByRole('button', { name: 'Schedule a change' }).click()
-  await page.getByRole('textbox', { name: 'Start' }).fill('2099-01-01T10:00')
-  await page.getByLabel('dark (%)').fill('30,0')
-  await page.getByLabel('dark (%)').press('Tab')
-  await page.getByText('the percentages add up to 130%. Remove 30%.').waitFor()
-  await page.getByLabel('blue (%)').fill('0')
-  await page.getByLabel('light (%)').fill('70')
-  await page.getByRole('button', { name: 'Add step' }).click()
-  await page.getByRole('button', { name: 'Save to qa' }).click()
+  await dialog.getByLabel('When').fill('2099-01-01T10:00')
+  await dialog.getByLabel('Who gets it').selectOption('A percentage of users')
+  await dialog.getByLabel('blue (%)').fill('100')
+  await dialog.getByLabel('dark (%)').fill('30,0')
+  await dialog.getByLabel('dark (%)').press('Tab')
+  await dialog.getByText('The percentages add up to 130%. Remove 30%.').waitFor()
+  await dialog.getByLabel('blue (%)').fill('0')
+  await dialog.getByLabel('blue (%)').press('Tab')
+  await dialog.getByRole('button', { name: 'Schedule' }).click()
   await page.getByRole('button', { name: 'Discard' }).waitFor({ state: 'detached' })
   expect(await mesh.call(0, 'GET', '/flags/theme')).toMatchObject({
     variations: { light: '#0', dark: '#1', blue: '#2' },
@@ -176,9 +178,8 @@ test('a new environment, a flag with three variations and its rules need no JSON
             schedule: [
               {
                 weights: [
-                  { variation: 'blue', weight: 0 },
-                  { variation: 'light', weight: 7_000 },
                   { variation: 'dark', weight: 3_000 },
+                  { variation: 'light', weight: 7_000 },
                 ],
               },
             ],
@@ -189,6 +190,7 @@ test('a new environment, a flag with three variations and its rules need no JSON
   })
   await mesh.call(0, 'POST', '/import', { flags: [{ key: 'theme' }, { key: 'unwanted' }] })
   await page.getByRole('link', { name: 'Recent changes' }).click()
+  await page.getByRole('button', { name: 'All changes' }).click()
   await page.getByRole('button', { name: 'Undo import' }).first().click()
   await page.getByRole('dialog').getByRole('button', { name: 'Undo import' }).click()
   await page.getByText('Change undone').waitFor()
@@ -207,7 +209,7 @@ test('a smaller rollout keeps existing users, and a flag follows weekly hours', 
   await page.getByRole('button', { name: 'Limit to weekly hours' }).click()
   await page.getByLabel('From', { exact: true }).fill('08:30')
   await page.keyboard.press('Control+s')
-  await page.locator('.toast', { hasText: /Saved in/ }).waitFor()
+  await page.locator('.toast', { hasText: /\. Saved/ }).waitFor()
   expect(await mesh.call(0, 'GET', '/flags/chat')).toMatchObject({
     rules: [
       { if: { not: { during: { days: ['mon', 'tue', 'wed', 'thu', 'fri'], from: '08:30' } } } },
@@ -246,7 +248,7 @@ test('relative dates, two attributes of a rollout, a schema and flags for server
     await page.getByText('must be of the type integer').first().waitFor({ state: 'detached' })
   }
   await page.keyboard.press('Control+s')
-  await page.locator('.toast', { hasText: /Saved in/ }).waitFor()
+  await page.locator('.toast', { hasText: /\. Saved/ }).waitFor()
   const serve = { rollout: { bucketBy: ['userId', 'deviceId'] } }
   expect(await mesh.call(0, 'GET', '/flags/limits')).toMatchObject({
     availableTo: ['server'],

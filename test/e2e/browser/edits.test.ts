@@ -151,17 +151,18 @@ test('the schedule of a flag without an off variation gives the percentage to it
   await expect.poll(() => page.evaluate('document.activeElement.closest("main, dialog")?.tagName')).toBe('MAIN')
   await page.getByRole('button', { name: 'Discard' }).waitFor({ state: 'detached' })
   await page.getByRole('button', { name: 'Schedule a change' }).click()
-  await page.getByLabel('Start').fill('2030-01-01T10:00')
-  await page.getByLabel('%', { exact: true }).fill('30')
-  await page.getByRole('button', { name: 'Add step' }).click()
-  await page.getByRole('button', { name: /^Save to default/ }).click()
-  await page.getByRole('button', { name: 'Discard' }).waitFor({ state: 'detached' })
+  await page.getByLabel('Who gets it').selectOption('A percentage of users')
+  await page.getByRole('textbox', { name: 'Percentage' }).fill('30')
+  await page.getByRole('button', { name: 'Schedule', exact: true }).click()
+  await page.getByText('Scheduled a change to title').waitFor()
   const weights = (short: number) => [
     { variation: 'short', weight: short },
     { variation: 'long', weight: 10_000 - short },
   ]
   expect(await mesh.call(0, 'GET', '/flags/title')).toMatchObject({
-    fallthrough: { rollout: { weights: weights(0), schedule: [{ weights: weights(3_000) }] } },
+    fallthrough: {
+      rollout: { weights: [{ variation: 'long', weight: 10_000 }], schedule: [{ weights: weights(3_000) }] },
+    },
   })
 })
 

@@ -43,8 +43,8 @@ test('a user creates a flag, rolls it out, and sees when it is on every disk', a
 
 test('the tab keeps its icon after a navigation', async () => {
   const page = await mesh.open(0, '/')
-  await page.getByRole('link', { name: 'Audit log' }).click()
-  await page.getByRole('heading', { name: 'Audit log' }).waitFor()
+  await page.getByRole('link', { name: 'Recent changes' }).click()
+  await page.getByRole('heading', { name: 'Recent changes' }).waitFor()
   const typeOfIcon = `fetch(document.querySelector('link[rel=icon]').href).then((r) => r.headers.get('content-type'))`
   expect(await page.evaluate(typeOfIcon)).toBe('image/svg+xml')
 })

@@ -103,7 +103,7 @@ test('a late error of an earlier document does not replace the preview of the ne
 })
 
 test('older changes that arrive late do not hide a new one', async () => {
-  await mesh.call(0, 'POST', '/import?namespace=many', manyFlags(120))
+  await mesh.call(0, 'POST', '/import?namespace=many', manyFlags(220))
   const page = await mesh.open(0, '/ui/audit')
   const older = page.getByRole('button', { name: 'Older changes' })
   await older.waitFor()
@@ -153,10 +153,10 @@ test('the end of a deletion does not take the user away from another screen', as
   await page.getByRole('button', { name: 'More actions' }).click()
   await page.getByRole('button', { name: 'Delete' }).click()
   await page.getByRole('dialog').getByRole('button', { name: 'Delete' }).click()
-  await page.getByRole('link', { name: 'Audit log' }).click()
+  await page.getByRole('link', { name: 'Recent changes' }).click()
   await deletion.release()
   await page.getByText(/^Deleted deleted/).waitFor()
-  expect(new URL(page.url()).pathname).toBe('/ui/audit')
+  expect(new URL(page.url()).pathname).toBe('/ui/now')
 })
 
 test('the Playground shows the result of the last evaluation, and names its user', async () => {

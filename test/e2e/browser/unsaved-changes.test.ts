@@ -17,6 +17,7 @@ async function createReady(key: string): Promise<void> {
 }
 
 async function enter(page: Tab, percentage: string): Promise<void> {
+  await page.getByRole('button', { name: 'Roll out to a percentage' }).click()
   await page.getByLabel('exactly').fill(percentage)
   await page.getByLabel('exactly').press('Tab')
 }
@@ -37,9 +38,9 @@ test('the switch and the percentage of a flag are one change', async () => {
   await page.getByRole('switch').click()
   await page.getByText('1 unsaved change', { exact: true }).waitFor()
   await page.getByRole('switch').click()
-  await page.getByRole('button', { name: 'Turn on at 5%' }).click()
+  await page.getByRole('button', { name: 'Save and turn on in production' }).click()
   await page
-    .getByText(/Saved in \d+ ms/)
+    .getByText(/\. Saved$/)
     .first()
     .waitFor()
   expect(await production('slots')).toMatchObject({

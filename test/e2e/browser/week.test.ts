@@ -77,7 +77,7 @@ test('a rule for a segment reaches its members, whatever the user has left blank
   await press(page, 'Add condition')
   await press(page, 'Add rule')
   await page.getByRole('switch').click()
-  await press(page, /^Turn on/)
+  await press(page, 'Save and turn on in production')
   await expectServed('preview', true, false)
 })
 
@@ -86,7 +86,7 @@ test('an individual target reaches only that user', async () => {
   await press(page, 'Add individual target')
   await page.getByRole('textbox', { name: 'Value' }).fill('customer')
   await page.getByRole('switch').click()
-  await press(page, /^Turn on/)
+  await press(page, 'Save and turn on in production')
   await expectServed('invite', false, true)
 })
 

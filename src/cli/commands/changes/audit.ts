@@ -1,10 +1,7 @@
 import { type Command, Option } from 'commander'
-import { changeVerb, environmentOfEntry } from '../../../authoring/description/entry-text.ts'
-import { environmentsAffected } from '../../../authoring/edits/affected.ts'
+import { changeVerb } from '../../../authoring/description/entry-text.ts'
+import { reachesEnvironment } from '../../../authoring/description/reaches-environment.ts'
 import { UsageError } from '../../../config/option-parser.ts'
-import type { FlagDefinition } from '../../../evaluation/model/model.ts'
-import { parseOverrideKey } from '../../../evaluation/model/override-keys.ts'
-import { stepsMs } from '../../../evaluation/model/served.ts'
 import type { ApiResponse } from '../../../schemas/responses.ts'
 import type { ApiClient } from '../../connection/api-client.ts'
 import { describeSearch } from '../../connection/describe-search.ts'
@@ -52,7 +49,7 @@ export function addAuditCommands(program: Command, start: Start): void {
       if (!/^[1-9]\d{0,8}$/.test(limit)) throw new UsageError(`--limit must be a positive whole number, not ${limit}.`)
       const { since, from = since, to } = options
       if (environment !== undefined) await warnOfUnknownEnvironment(session, environment)
-      const isAsked = (entry: Entry) => environment === undefined || affects(entry, environment)
+      const isAsked = (entry: Entry) => environment === undefined || reachesEnvironment(entry, environment)
       const { entries, hasMore } = await collect(api, { namespace, key, actor, from, to }, Number(limit), isAsked)
       const nameOf = await readNodeNames(session)
       const isFiltered = [key, actor, environment, from, to].some((filter) => filter !== undefined)
@@ -82,17 +79,6 @@ export function addAuditCommands(program: Command, start: Start): void {
       files.length > 0 ? verifySavedAudit(session, files) : verifyAudit(session),
     ),
   )
-}
-
-/** Returns whether a change can alter what users get in an environment, or the rules for changing it. */
-function affects(entry: Entry, environment: string): boolean {
-  const { kind, before, after, stops = [] } = entry
-  if (kind === 'segment') return (parseOverrideKey(entry.key)?.environment ?? environment) === environment
-  if (kind !== 'flag') return environmentOfEntry(entry) === environment
-  if (!before || !after || stops.some((stop) => stop.environment === environment)) return true
-  const [was, is] = [before, after] as unknown as [FlagDefinition, FlagDefinition]
-  if (entry.version !== entry.beforeVersion) return environmentsAffected(was, is, [environment]).length > 0
-  return stepsMs(is, environment).includes(Date.parse(entry.at))
 }
 
 async function collect(

@@ -67,10 +67,13 @@ export function InEffect({ flagKey }: { readonly flagKey: string }) {
       </p>
     )
   if (isInEffect(receipt) && !lost)
+    // Only someone who has turned a flag off is waiting for good news.
     return (
-      <p class="strip done" role="status">
-        {text}
-      </p>
+      switched?.enabled === false && (
+        <p class="strip done" role="status">
+          {text}
+        </p>
+      )
     )
   return (
     <details class="strip pending">

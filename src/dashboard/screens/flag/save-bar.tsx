@@ -7,7 +7,6 @@ import type { Flag, Warning } from '../../api/types.ts'
 import { issueWords } from '../../changes/issue-words.ts'
 import { differences } from '../../changes/lines.ts'
 import { Button } from '../../components/button.tsx'
-import { percent } from '../../components/format.ts'
 import { Icon } from '../../components/icon.tsx'
 import { EnvironmentBadge } from '../../components/reason-dialog.tsx'
 import { Boundary, ErrorMessage } from '../../components/states.tsx'
@@ -221,9 +220,8 @@ function summaryOf({ base, mine }: Draft): string {
 /** Names the effect: the flag turns on, or the environments that change. A new description has none. */
 function saveLabel({ base, mine }: Draft, affected: readonly string[]): string {
   const [only = ''] = affected
-  const { enabled, share } = stateIn(mine, only)
-  if (affected.length === 1 && enabled && !stateIn(base, only).enabled)
-    return share === undefined ? texts.switchOn.go : t.turnOnAt(percent(share))
+  const { enabled } = stateIn(mine, only)
+  if (affected.length === 1 && enabled && !stateIn(base, only).enabled) return t.turnOnIn(only)
   if (affected.length === 0) return t.save
   return t.saveTo(affected.length > 2 && affected.length === environments.value.length ? [t.everywhere] : affected)
 }

@@ -1,6 +1,7 @@
 import { useEffect, useRef, useState } from 'preact/hooks'
 import { listServable } from '../../../../authoring/edits/variations-in-effect.ts'
 import { settingsIn } from '../../../../evaluation/model/effective-settings.ts'
+import { inferType } from '../../../../evaluation/model/values/infer-type.ts'
 import { sameJson } from '../../../../evaluation/model/values/same-json.ts'
 import type { Flag, FlagType, Json } from '../../../api/types.ts'
 import { SelectField } from '../../../components/fields.tsx'
@@ -18,20 +19,22 @@ const t = taskTexts.variations
 
 /** Edits the type and the variations of a flag, and the off variation of the selected environment. */
 export function VariationsCard({ flag }: { readonly flag: Flag }) {
-  const [type, setType] = useState(flag.type)
-  const [typed, setTyped] = useState(() => typedVariations(flag.type, flag.variations))
+  // Earlier releases stored `boolean` for any flag that was created without a type.
+  const flagType = flag.type === 'boolean' ? inferType(flag.variations) : flag.type
+  const [type, setType] = useState(flagType)
+  const [typed, setTyped] = useState(() => typedVariations(flagType, flag.variations))
   const [isJson, setJson] = useState(false)
   // The rules only show the names of JSON values.
-  const [startsOpen] = useState(flag.type === 'json')
+  const [startsOpen] = useState(flagType === 'json')
   const isForm = hasFields(flag.schema) && !isJson
   /** The variations of the last edit here. Other changes, such as Discard, replace the text of the fields. */
   const own = useRef(flag.variations)
   useEffect(() => {
-    if (sameJson(own.current, flag.variations) && type === flag.type) return
+    if (sameJson(own.current, flag.variations) && type === flagType) return
     own.current = flag.variations
-    setType(flag.type)
-    setTyped(typedVariations(flag.type, flag.variations))
-  }, [flag.variations, flag.type])
+    setType(flagType)
+    setTyped(typedVariations(flagType, flag.variations))
+  }, [flag.variations, flagType])
   function change(nextType: FlagType, next: readonly TypedVariation[]): void {
     setType(nextType)
     setTyped(next)
@@ -44,7 +47,7 @@ export function VariationsCard({ flag }: { readonly flag: Flag }) {
   const setValue = (name: string, value: Json) => revise({ ...flag, variations: { ...flag.variations, [name]: value } })
   const describe = (name: string) =>
     t.usedIn(environments.value.filter((one) => listServable(flag, one).includes(name)))
-  if (!may('write')) return flag.type === 'json' ? <Values flag={flag} describe={describe} /> : null
+  if (!may('write')) return flagType === 'json' ? <Values flag={flag} describe={describe} /> : null
   const off = settingsIn(flag, environment.value).targeting.offVariation ?? ''
   return (
     <details class="card" open={startsOpen}>
