@@ -317,7 +317,7 @@ test('an import and its dry run warn of the same, by the key of the flag', async
   await send('POST', '/flags', { key: 'stays', environments: { prod: {} } })
   const document = {
     flags: [
-      { key: 's', variations: { a: 'x' } },
+      { key: 's', type: 'boolean', variations: { a: 'x' } },
       { key: 't', environments: { prd: {} } },
       { key: 'u', environments: { prod: {} } },
     ],

@@ -136,6 +136,7 @@ test('a percentage that SDKs of Unleash cannot evaluate is corrected with one cl
   await node.send('POST', '/flags', { key: 'checkout', enabled: true })
   await node.send('GET', '/api/client/features')
   const page = await openPage(node, '/ui/flags/checkout')
+  await page.click('Roll out to a percentage')
   await page.enter('Percentage of users with the variation on', '20')
   await page.text(/Services that use Unleash SDKs will not receive \S+ in default/)
   await page.click('Review')

@@ -65,7 +65,7 @@ test('a paused release continues with its own steps and interval', async () => {
   await page.text(/Now On for 2%.*On for 20%.*On for everyone/)
   await page.enter('Each step also waits for', '0')
   await page.click('Start release')
-  await page.text(/Scheduled.*pay.*2%.*20% /)
+  await page.text(/In progress.*pay.*2%.*20% /)
   const [first, second] = (await rollout())?.schedule ?? []
   expect(Date.parse(second?.at ?? '') - Date.parse(first?.at ?? '')).toBe(86_400_000)
 })

@@ -9,7 +9,7 @@ test('the kill switch leaves a held stop', async () => {
   await node.send('POST', '/flags', pay)
   const page = await openPage(node, '/ui/flags/pay')
   await page.click('Kill switch')
-  await page.click(/^Turn off$/)
+  await page.click(/^Turn off in/)
   await page.text(/anonymous turned off pay/)
   expect((await node.send('GET', '/stops')).json).toMatchObject({ stops: [{ key: 'pay', held: true }] })
 })

@@ -106,7 +106,11 @@ test('turning off takes one click, and an outdated proposal is compared with the
   const members = await mesh.call(0, 'PATCH', '/segments/beta-testers?propose=true', { included: ['user-4711'] })
   await ada.goto(`${mesh.node(0).url}/ui/proposals/${members.id}`)
   await ada.getByText('user-4711').waitFor()
-  await ada.getByText('Used by new-checkout').waitFor()
+  await ada
+    .locator('.impact')
+    .getByText(/new-checkout/)
+    .first()
+    .waitFor()
   await ada.goto(`${mesh.node(0).url}/ui/proposals/${id}`)
   await ada.getByText('Outdated').waitFor()
   await ada.getByText('Changed since the proposal').waitFor()

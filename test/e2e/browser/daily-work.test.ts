@@ -47,7 +47,7 @@ test('turning a flag on in production asks first and shows who is affected, turn
   const production = page.getByRole('switch', { name: 'gift-cards in production' })
   await production.click()
   const dialog = page.getByRole('dialog', { name: 'Turn on gift-cards?' })
-  await dialog.getByText('Everyone gets the feature').waitFor()
+  await dialog.getByText('Everyone gains the feature').waitFor()
   await dialog.getByText('1 evaluation in the last 24 hours.').waitFor()
   expect(await production.getAttribute('aria-checked')).toBe('false')
   await page.keyboard.type('ready for the holidays')

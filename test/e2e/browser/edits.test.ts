@@ -174,7 +174,7 @@ test('a new flag with texts needs different values, and the page shows the warni
   await dialog.getByLabel('Type').selectOption('Text')
   const create = dialog.getByRole('button', { name: 'Create flag' })
   expect(await create.isDisabled()).toBe(true)
-  await dialog.getByLabel('Value').first().fill('Hello')
+  await dialog.getByLabel('Value').last().fill('Hello')
   await create.click()
   await page.getByRole('heading', { name: 'greeting' }).waitFor()
   expect(await mesh.call(0, 'GET', '/flags/greeting')).toMatchObject({ variations: { on: 'Hello', off: '' } })

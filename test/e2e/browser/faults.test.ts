@@ -40,7 +40,7 @@ test('the kill switch works even if its first request gets no answer', async () 
     route.request().method() === 'PATCH' && patches++ === 0 ? undefined : route.continue(),
   )
   await page.getByRole('button', { name: 'Kill switch' }).click()
-  await page.getByRole('button', { name: 'Turn off', exact: true }).click()
+  await page.getByRole('button', { name: /^Turn off in/ }).click()
   await page.getByText('In effect on 3 of 3 nodes').waitFor()
   expect(patches).toBeGreaterThan(1)
   expect(await mesh.call(1, 'GET', '/flags/stuck')).toMatchObject({ enabled: false })

@@ -120,7 +120,7 @@ test('a stale flag has its own button, and the most space for what blocks it', a
 test('the screen of a flag has a styled confirmation, fields of one width, and JSON with colors', async () => {
   const page = await mesh.open(0, '/ui/flags/tax-service/experiment?env=production')
   await page.getByRole('button', { name: 'Kill switch' }).click()
-  await page.getByRole('button', { name: 'Turn off', exact: true }).click()
+  await page.getByRole('button', { name: /^Turn off in/ }).click()
   expect(await styleOf(page.getByText('In effect on 1 of 1 node'), 'backgroundColor')).not.toBe(transparent)
   const fields = await page.locator('form.experiment .input').all()
   expect(new Set(await Promise.all(fields.map(async (one) => Math.round((await boxOf(one)).width)))).size).toBe(1)

@@ -168,3 +168,16 @@ test('a release by company gives colleagues the same result', async () => {
   expect(listServed(customer)).toEqual(listServed(tester))
   expect(listServed(tester).length).toBeLessThan(companies.length)
 })
+
+test('a launch can be scheduled after a kill switch', async () => {
+  await mesh.call(0, 'POST', '/flags', { key: 'retry', environments: { production: { enabled: true } } })
+  await mesh.call(0, 'PATCH', '/flags/retry?environment=production&hold=true', { enabled: false })
+  const page = await logIn('/ui/flags/retry?env=production')
+  await press(page, 'Schedule a change')
+  await press(page, /^Schedule$/)
+  await page
+    .locator('.tile.selected')
+    .getByText(/on from/)
+    .waitFor()
+  await expectServed('retry', false, false)
+})
