@@ -1,4 +1,5 @@
 import type { Condition, Json } from '../../evaluation/model/model.ts'
+import { toSharedKey } from '../../evaluation/model/override-keys.ts'
 import { describeCondition, describeOperator, joinPieces } from '../description/describe-rule.ts'
 import { nameText, valueText } from '../description/value-text.ts'
 import { shorten } from '../description/words.ts'
@@ -27,7 +28,7 @@ export function phraseCondition(given: Condition): Phrase {
   const condition = unfold(given)
   if ('attribute' in condition) return phraseComparison(condition, toPlainOperator(condition))
   if ('not' in condition) return phraseOpposite(unfold(condition.not))
-  if ('segment' in condition) return { qualifier: `in segment ${nameText(condition.segment)}` }
+  if ('segment' in condition) return { qualifier: `in segment ${nameText(toSharedKey(condition.segment))}` }
   if ('all' in condition || 'any' in condition) {
     const isAlternative = 'any' in condition
     const phrases = (isAlternative ? condition.any : condition.all).map(phraseCondition)

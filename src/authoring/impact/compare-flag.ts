@@ -13,6 +13,7 @@ import { describeAudience, phraseCondition } from './audience-text.ts'
 import { findAudiences } from './audiences.ts'
 import { type Dimension, type Example, evaluateExamples } from './examples.ts'
 import type { FlagInputs } from './flag-inputs.ts'
+import { pairSegments } from './flag-inputs.ts'
 import { type IdList, listTargets } from './id-lists.ts'
 import type { AudienceChange, ImpactPlace, Note } from './impact.ts'
 import { listPeriods, type Period, pickTimes } from './periods.ts'
@@ -34,8 +35,7 @@ export function* compareFlag(
   nowMs: number,
 ): Steps<FlagImpact> {
   const lists = inputs.flatMap(({ flags }) => flags.flatMap(listTargets))
-  for (const segment of new Set(inputs.flatMap(({ segments }) => segments.map((one) => one.key))))
-    lists.push(...(yield* search.segmentLists.read(segment)))
+  for (const keys of pairSegments(inputs)) lists.push(...(yield* search.segmentLists.read(keys)))
   const [before, after] = search.snapshots.map((snapshot) => snapshot.compileFlag(key, environment))
   return yield* new FlagComparison(search, [before, after], inputs, lists).run(nowMs)
 }

@@ -1,11 +1,12 @@
 import { scheduledInstants } from '../../evaluation/compile/time/scheduled-instants.ts'
 import { pickTargeting, settingsIn } from '../../evaluation/model/effective-settings.ts'
 import type { Condition, FlagDefinition, Rollout, SegmentDefinition, Serve } from '../../evaluation/model/model.ts'
+import { toSharedKey } from '../../evaluation/model/override-keys.ts'
 import { partKeysOf } from '../../evaluation/model/part-keys.ts'
 import { flagReferences, reachableFrom } from '../../evaluation/model/references.ts'
 import { canBeOn } from '../../evaluation/model/stop.ts'
 import { isOpaque, listSubexpressions, returnsAttribute } from './expressions.ts'
-import type { Snapshot } from './snapshot.ts'
+import type { Sides, Snapshot } from './snapshot.ts'
 
 /** Everything that decides a flag's result in one environment. */
 export interface FlagInputs {
@@ -65,6 +66,17 @@ export function collectInputs(snapshot: Snapshot, key: string, environment: stri
       .flatMap((definition) => scheduledInstants(definition))
       .flatMap(({ atMs, registers }) => (registers.length > 0 ? atMs : [])),
   }
+}
+
+/** Returns each segment's key before and after a change. They differ if it creates or removes an override. */
+export function pairSegments(inputs: Sides<FlagInputs>): readonly Sides<string>[] {
+  const listKeys = ({ segments }: FlagInputs) => new Set(segments.map(({ key }) => key))
+  const [before, after] = [listKeys(inputs[0]), listKeys(inputs[1])]
+  return [...Map.groupBy(before.union(after), toSharedKey).values()].flatMap((keys): readonly Sides<string>[] => {
+    const [first = '', second = ''] = keys
+    const isReplaced = keys.length === 2 && !after.has(first) && !before.has(second)
+    return isReplaced ? [[first, second]] : keys.map((key) => [key, key])
+  })
 }
 
 /** Keeps only what can affect a result, so that two flags that serve alike usually have the same JSON. */

@@ -2,6 +2,7 @@ import { mapInSteps, type Steps } from '../../base/pauses/steps.ts'
 import { subjectText } from '../../evaluation/compile/conditions/attribute.ts'
 import { toUserSet } from '../../evaluation/compile/conditions/segment-tests.ts'
 import type { FlagDefinition } from '../../evaluation/model/model.ts'
+import { toSharedKey } from '../../evaluation/model/override-keys.ts'
 import { partKeysOf } from '../../evaluation/model/part-keys.ts'
 import { nameText } from '../description/value-text.ts'
 import type { Budget } from './budget.ts'
@@ -60,6 +61,8 @@ export class SegmentLists {
   readonly #snapshots: Sides<Snapshot>
   readonly #budget: Budget
   readonly #lists = new Map<string, readonly IdList[]>()
+  readonly #numbers = new Map<IdList, number>()
+  /** By the numbers of their lists. */
   readonly #samples = new Map<string, readonly string[]>()
 
   constructor(snapshots: Sides<Snapshot>, budget: Budget) {
@@ -68,29 +71,31 @@ export class SegmentLists {
   }
 
   /** Returns the users that a segment has listed so far, and those that the change adds and removes. */
-  *read(key: string): Steps<readonly IdList[]> {
-    const lists = this.#lists.get(key) ?? [
-      ...(yield* this.#compare(key, 'included')),
-      ...(yield* this.#compare(key, 'excluded')),
+  *read(keys: Sides<string>): Steps<readonly IdList[]> {
+    const id = JSON.stringify(keys)
+    const lists = this.#lists.get(id) ?? [
+      ...(yield* this.#compare(keys, 'included')),
+      ...(yield* this.#compare(keys, 'excluded')),
     ]
-    this.#lists.set(key, lists)
+    this.#lists.set(id, lists)
     return lists
   }
 
   /** Returns all IDs of short lists, and a sample from every overlap of long ones. */
   *pickIds(lists: readonly IdList[]): Steps<readonly string[]> {
     const long = lists.filter(({ isSampled }) => isSampled)
-    const name = long.map(({ label }) => label).join()
+    const name = long.map((list) => this.#numbers.getOrInsert(list, this.#numbers.size)).join()
     const sample = this.#samples.get(name) ?? (yield* this.#sample(long))
     this.#samples.set(name, sample)
     return sample.concat(...lists.filter(({ isSampled }) => !isSampled).map((list) => [...list.ids()]))
   }
 
-  *#compare(key: string, property: keyof typeof labels): Steps<readonly IdList[]> {
-    const before = yield* readParts(this.#snapshots[0], key, property)
-    const after = yield* readParts(this.#snapshots[1], key, property)
+  *#compare(keys: Sides<string>, property: keyof typeof labels): Steps<readonly IdList[]> {
+    const before = yield* readParts(this.#snapshots[0], keys[0], property)
+    const after = yield* readParts(this.#snapshots[1], keys[1], property)
+    const name = nameText(toSharedKey(keys[0]))
     return [before, yield* this.#subtract(after, before), yield* this.#subtract(before, after)]
-      .map((parts, index) => new IdList('targetingKey', parts, `${labels[property][index]} segment ${nameText(key)}`))
+      .map((parts, index) => new IdList('targetingKey', parts, `${labels[property][index]} segment ${name}`))
       .filter(({ size }) => size > 0)
   }
 

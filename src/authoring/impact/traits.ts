@@ -4,7 +4,7 @@ import { readsClock } from './attribute-tests.ts'
 import { namesMax, type Phrase, phraseCondition, phraseValues } from './audience-text.ts'
 import type { Dimension } from './examples.ts'
 import { unfoldExpression } from './expressions.ts'
-import { type FlagInputs, listNested, type NestedCondition } from './flag-inputs.ts'
+import { type FlagInputs, listNested, type NestedCondition, pairSegments } from './flag-inputs.ts'
 import type { IdList } from './id-lists.ts'
 import type { Matches, Sides, Snapshot } from './snapshot.ts'
 import type { Value } from './value-groups.ts'
@@ -26,8 +26,9 @@ const groupDepth = 101
 /** Returns the conditions that mean the same before and after the change. */
 export function listConditionTraits(snapshots: Sides<Snapshot>, inputs: Sides<FlagInputs>): readonly Trait[] {
   const traits = new Map<string, Trait>()
+  const replaced = new Set(pairSegments(inputs).flatMap((keys) => (keys[0] === keys[1] ? [] : keys)))
   for (const side of [1, 0] as const) {
-    const isFixed = (condition: Condition) => hasFixedMeaning(condition, snapshots[side], snapshots)
+    const isFixed = (condition: Condition) => hasFixedMeaning(condition, snapshots[side], snapshots, replaced)
     for (const { condition: whole, depth } of inputs[side].conditions) {
       // Unleash puts a rule's percentage among its conditions.
       const condition = 'all' in whole ? { all: whole.all.filter(isFixed) } : whole
@@ -43,7 +44,12 @@ export function listConditionTraits(snapshots: Sides<Snapshot>, inputs: Sides<Fl
   return [...traits.values()]
 }
 
-function hasFixedMeaning(condition: Condition, snapshot: Snapshot, [before, after]: Sides<Snapshot>): boolean {
+function hasFixedMeaning(
+  condition: Condition,
+  snapshot: Snapshot,
+  [before, after]: Sides<Snapshot>,
+  replaced: ReadonlySet<string>,
+): boolean {
   const isAboutUser = ({ condition: part }: NestedCondition) =>
     !(
       'bucket' in part ||
@@ -57,6 +63,7 @@ function hasFixedMeaning(condition: Condition, snapshot: Snapshot, [before, afte
   )
   return (
     parts.every(isAboutUser) &&
+    segments.isDisjointFrom(replaced) &&
     segments.values().every((key) => {
       const [old, current] = [before.segments.get(key), after.segments.get(key)]
       const own = (current ?? old)?.if

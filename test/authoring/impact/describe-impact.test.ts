@@ -265,3 +265,21 @@ test('deleting a flag with a percentage takes one sentence', () => {
       Everyone gets the application's default instead of 5% on and 95% off."
   `)
 })
+
+test('an override reads like an edit of its segment', () => {
+  const shared = { key: 'beta', included: users(500) }
+  const override = { key: 'beta:override:staging', included: users(510, 1) }
+  const withOverride = (own = {}) => ({
+    flags: [flag({ ...forBeta, environments: { staging: { rules: [rule({ segment: override.key })], ...own } } })],
+    segments: [shared, override],
+  })
+  expect(describeWrite({ flags: [flag(forBeta)], segments: [shared] }, withOverride())).toMatchInlineSnapshot(`
+    "f in staging
+      User user-0 loses the feature.
+      The 11 users added to segment beta gain the feature."
+  `)
+  expect(describeWrite(withOverride(), withOverride({ enabled: false }))).toMatchInlineSnapshot(`
+    "f in staging
+      Users in segment beta lose the feature."
+  `)
+})
