@@ -36,6 +36,7 @@ export function createFeatures(node: NodeServices) {
     webhooks: webhooks(node, {
       expiredProposals: approvals.proposals.expired,
       proposedChanges: approvals.proposals.pendingChanges,
+      warnOfDeletions: usage.warnOfDeletions,
       staleFlags: usage.staleFlags,
       waitingReleases: (nowMs) => releases.waiting.list(nowMs),
     }),

@@ -1,3 +1,7 @@
+import type { Warning } from '../../authoring/warnings/warning.ts'
+import type { Steps } from '../../base/pauses/steps.ts'
+import { unrestricted } from '../../catalog/audit-log/permissions.ts'
+import type { ResourceChange } from '../../catalog/model/resource-change.ts'
 import type { Feature, NodeServices } from '../../node/feature.ts'
 import { warnOfDeletions } from './deletion-warnings.ts'
 import { addStaleMetric } from './metrics.ts'
@@ -13,17 +17,19 @@ export interface UsageFeature extends Feature {
   readonly counts: Usage
   /** Returns the flags that `GET /reports/stale` lists. */
   staleFlags(): Promise<readonly { readonly namespace: string; readonly key: string }[]>
+  warnOfDeletions(changes: readonly ResourceChange[]): Steps<readonly Warning[]>
 }
 
 /** Reports how often each flag is evaluated in the whole mesh, and which flags are stale. */
 export function usageFeature({ catalog, counters, counting, keyUses, now }: NodeServices): UsageFeature {
   const usage = new Usage(counters, counting.evaluations)
   const staleFlags = async () => (await staleReport(catalog, usage, { days: staleDays, keyUses })).flags
+  const deps = { catalog, keyUses, now, usage }
   return {
     counts: usage,
     staleFlags,
-    dependentWarnings: ({ changes }, permissions) =>
-      warnOfDeletions({ catalog, keyUses, now, usage }, changes, permissions),
+    dependentWarnings: ({ changes }, permissions) => warnOfDeletions(deps, changes, permissions),
+    warnOfDeletions: (changes) => warnOfDeletions(deps, changes, unrestricted),
     browserRoutes: { '/usage': usageReportsRoute },
     routes(app, services) {
       usageRoutes(app, { ...services, usage })

@@ -1,6 +1,7 @@
 import { shorten } from '../../authoring/description/words.ts'
 import { describeImpact, listImpactLines } from '../../authoring/impact/describe-impact.ts'
 import { findImpact, type ImpactRequest } from '../../authoring/impact/find-impact.ts'
+import type { Warning } from '../../authoring/warnings/warning.ts'
 import { impactWorkMax } from '../../base/limits.ts'
 import type { Steps } from '../../base/pauses/steps.ts'
 import { utcText } from '../../base/text/utc-text.ts'
@@ -12,8 +13,9 @@ const lineCharactersMax = 280
 const workMax = impactWorkMax / 10
 
 /** Says who a proposal affects, in a few lines. */
-export function* describeProposal(request: ImpactRequest): Steps<readonly string[]> {
-  const lines = listImpactLines(describeImpact(yield* findImpact({ ...request, workMax }), utcText))
+export function* describeProposal(request: ImpactRequest, warnings: readonly Warning[]): Steps<readonly string[]> {
+  const impact = describeImpact(yield* findImpact({ ...request, workMax }), utcText)
+  const lines = [...warnings.map(({ message }) => message), ...listImpactLines(impact)]
   const shown = lines.slice(0, linesMax).map((line) => shorten(line, lineCharactersMax))
   return lines.length > linesMax ? [...shown, 'Open the proposal to see the rest.'] : shown
 }

@@ -71,8 +71,10 @@ export function deliverWebhooks(deps: WebhookDeps) {
 
   function* describeImpact({ kind, change, key }: LogEntry): Steps<readonly string[] | undefined> {
     const changes = kind === 'proposal' && change === 'created' ? deps.sources.proposedChanges?.(key) : undefined
+    if (!changes) return undefined
     try {
-      return changes && (yield* describeProposal({ stored: deps.catalog.ruleset, changes, nowMs: now().wallMs }))
+      const warnings = deps.sources.warnOfDeletions ? yield* deps.sources.warnOfDeletions(changes) : []
+      return yield* describeProposal({ stored: deps.catalog.ruleset, changes, nowMs: now().wallMs }, warnings)
     } catch (error) {
       logger.warn({ err: error }, 'failed to compute the impact of a change')
       return undefined

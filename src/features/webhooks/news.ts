@@ -1,4 +1,6 @@
+import type { Warning } from '../../authoring/warnings/warning.ts'
 import { proposalKeptMs } from '../../base/limits.ts'
+import type { Steps } from '../../base/pauses/steps.ts'
 import { wallMsOf } from '../../base/register.ts'
 import type { ResourceChange } from '../../catalog/model/resource-change.ts'
 import { secrets } from '../../node/crypto.ts'
@@ -31,6 +33,7 @@ export interface NewsSources {
   expiredProposals?(): readonly ExpiredProposal[]
   /** The audit log only names the flags and segments that a proposal changes. */
   proposedChanges?(id: string): readonly ResourceChange[] | undefined
+  warnOfDeletions?(changes: readonly ResourceChange[]): Steps<readonly Warning[]>
   waitingReleases?(nowMs: number): readonly WaitingRelease[]
   staleFlags?(): Promise<readonly StaleFlag[]>
 }
