@@ -2,7 +2,7 @@ import { mapInSteps, type Steps } from '../../base/pauses/steps.ts'
 import { nameText } from '../description/value-text.ts'
 import { describeAudience, namesMax, phraseValues } from './audience-text.ts'
 import type { Budget } from './budget.ts'
-import type { Example } from './examples.ts'
+import type { Example, Outcome } from './examples.ts'
 import type { Trait } from './traits.ts'
 
 /** Users who all have the same outcomes. */
