@@ -56,7 +56,7 @@ export function* findAudiences(
     return (set & ~(alike.get(ids[index] as string) ?? 0n)) === 0n ? examples[index] : undefined
   }
 
-  const audiences: Audience[] = []
+  let audiences: readonly (Audience & { readonly covers: Examples })[] = []
   let described = 0n
   for (const [index, example] of examples.entries()) {
     if (!isWorthReporting(example, audiences)) continue
@@ -72,14 +72,19 @@ export function* findAudiences(
     }))
     const isExact = (intersect(facts) & different) === 0n
     const needed = widenLists(dropUnneeded(facts, different & ~intersect(facts)), table, different)
-    described |= all & ~different & intersect(needed)
+    const covers = all & ~different & intersect(needed)
+    described |= covers
     const except = needed
       .filter(({ isException }) => isException)
       .map((exception) => ({
         name: describeAudience([exception.trait.phrase]),
         example: findRepresentative(all & ~exception.meets & intersect(needed.filter((other) => other !== exception))),
       }))
-    audiences.push({ name: nameAudience(needed, example, isExact), example, except })
+    // A segment makes a line about two of its members redundant.
+    const others = audiences.filter(
+      (other) => other.covers & ~covers || identifyOutcomes(other.example.outcomes) !== ids[index],
+    )
+    audiences = [...others, { name: nameAudience(needed, example, isExact), example, except, covers }]
     if (budget.spend(traits.length * (1 + examples.length / 100))) yield
   }
   return audiences
