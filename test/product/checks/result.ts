@@ -39,11 +39,11 @@ export function* checkResult({ world, step: { effect }, outcome }: Transition): 
   }
 }
 
-function resultIn(flag: Flag, environment: string, { users: [user = ''] = [] }: Effect) {
+function resultIn(flag: Flag, environment: string, { users, targetedUser = users?.[0] ?? '' }: Effect) {
   const { fallthrough, overrides } = settingsIn(flag, environment).targeting
   return {
     isOn: servedIn(flag, environment, Date.now()).enabled,
     percentage: percentageOf(weightsOf(fallthrough, Date.now()), 'on'),
-    target: overrides?.targetingKey?.[user] ?? null,
+    target: overrides?.targetingKey?.[targetedUser] ?? null,
   }
 }

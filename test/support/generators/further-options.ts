@@ -33,7 +33,11 @@ const optionsOf: Readonly<Record<string, readonly string[]>> = {
 function withOptions(step: Step, options: string): Step {
   if (isRequest(step) || (options === '--overwrite' && !step.argv.includes('promote'))) return step
   if (options === '--only')
-    return { ...step, argv: [...step.argv, options], effect: { ...step.effect, users: undefined, settings: undefined } }
+    return {
+      ...step,
+      argv: [...step.argv, options],
+      effect: { ...step.effect, targetedUser: step.effect?.users?.[0], users: undefined, settings: undefined },
+    }
   const skips = /--skip-invalid|--three-way|--rule|--percentage/.test(options) && step.effect
   return { ...step, argv: [...step.argv, ...options.split(' ')], ...(skips && { effect: { ...skips, result: {} } }) }
 }

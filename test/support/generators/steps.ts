@@ -17,6 +17,8 @@ export interface Effect {
   readonly settings?: readonly string[]
   /** Targeting keys. Undefined for all. */
   readonly users?: readonly string[]
+  /** The user whose individual target is in the result. Default: the first of `users`. */
+  readonly targetedUser?: string
   /** The step turns `flags` off in `environment`. */
   readonly turnsOff?: boolean
   /** The step holds the flags off until a step with `turnsOn`. */
