@@ -5,9 +5,9 @@ import type { SegmentDefinition } from '../../evaluation/model/model.ts'
 import { parseOverrideKey, toOverrideKey } from '../../evaluation/model/override-keys.ts'
 import { findReferencedSegments } from '../../evaluation/model/referenced-segments.ts'
 import { reachableFrom, segmentReferences } from '../../evaluation/model/references.ts'
-import { parseForkKey } from '../overrides/fork-keys.ts'
 import { hasSameMembers } from '../overrides/has-same-members.ts'
 import { isInitialized } from '../writes/declared-environments.ts'
+import { parseForkKey } from '../writes/links/fork-keys.ts'
 import type { ImportCatalog } from './types.ts'
 
 interface Target {

@@ -11,12 +11,12 @@ import { findWholeKey } from '../model/segment-parts.ts'
 import type { UsersChange } from '../model/user-lists.ts'
 import type { Catalog } from '../ports.ts'
 import { requireEnvironment } from '../writes/declared-environments.ts'
+import { parseForkKey } from '../writes/links/fork-keys.ts'
 import { checkPreconditions, withoutPreconditions } from '../writes/preconditions.ts'
 import { requirePatch, selectPage } from '../writes/resource-store.ts'
 import { alreadyThere, asUnsaved } from '../writes/resource-writer.ts'
 import type { Deletion, ListQuery, Page, Written } from '../writes/types.ts'
 import type { WriteOptions } from '../writes/write-options.ts'
-import { parseForkKey } from './fork-keys.ts'
 /** A segment as a request names it. */
 export interface SegmentAddress {
   readonly namespace: string

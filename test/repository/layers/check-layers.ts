@@ -40,7 +40,7 @@ const layersWithin: Readonly<Record<string, readonly string[]>> = {
   ],
   catalog: [
     ...['model', 'audit-log', 'writes', 'access', 'environments.ts'],
-    ...['long-segments', 'batch', 'visibility', 'catalog.ts'],
+    ...['long-segments', 'overrides', 'batch', 'visibility', 'catalog.ts'],
   ],
   mesh: ['transport', 'diagnosis', 'discovery', 'distance', 'membership', 'mesh.ts'],
   http: [

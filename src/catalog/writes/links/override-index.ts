@@ -1,7 +1,7 @@
-import type { DefinitionSource } from '../../evaluation/model/dependents.ts'
-import type { SegmentDefinition } from '../../evaluation/model/model.ts'
-import { parseOverrideKey } from '../../evaluation/model/override-keys.ts'
-import type { ResourceChange } from '../model/resource-change.ts'
+import type { DefinitionSource } from '../../../evaluation/model/dependents.ts'
+import type { SegmentDefinition } from '../../../evaluation/model/model.ts'
+import { parseOverrideKey } from '../../../evaluation/model/override-keys.ts'
+import type { ResourceChange } from '../../model/resource-change.ts'
 
 /** The environments that override each segment, by its shared key. */
 type Overrides = ReadonlyMap<string, readonly string[]>

@@ -1,10 +1,10 @@
-import { firstNames } from '../../base/text/list-text.ts'
-import type { SegmentDefinition } from '../../evaluation/model/model.ts'
-import { parseOverrideKey } from '../../evaluation/model/override-keys.ts'
-import { partMark } from '../../evaluation/model/part-keys.ts'
-import { segmentReferences } from '../../evaluation/model/references.ts'
-import type { ResourceChange } from '../model/resource-change.ts'
-import type { Finding, PendingWrite } from '../writes/pending-write.ts'
+import { firstNames } from '../../../base/text/list-text.ts'
+import type { SegmentDefinition } from '../../../evaluation/model/model.ts'
+import { parseOverrideKey } from '../../../evaluation/model/override-keys.ts'
+import { partMark } from '../../../evaluation/model/part-keys.ts'
+import { segmentReferences } from '../../../evaluation/model/references.ts'
+import type { ResourceChange } from '../../model/resource-change.ts'
+import type { Finding, PendingWrite } from '../pending-write.ts'
 import { OverrideIndex } from './override-index.ts'
 /** Rejects a shared segment that would bypass an override, and warns about edits that an override hides. */
 export function* checkOverrides({
