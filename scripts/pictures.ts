@@ -80,7 +80,7 @@ async function drawDesktop(page: Tab): Promise<void> {
   await page.getByRole('link', { name: 'new-checkout' }).click()
   await page.getByRole('slider').fill('50')
   await page.getByLabel('Reason').fill('half of all from today')
-  await page.getByText(/→ 50% on/).waitFor()
+  await page.getByText(/gets 50% on/).waitFor()
   await draw(page, 'flag')
 
   await page.getByRole('button', { name: 'Save to production' }).click()

@@ -18,6 +18,7 @@ export const scheduleTexts = {
     done: (key: string, time: string) => `Scheduled a change to ${key} for ${time}`,
     cancel: (time: string) => `Cancel the change on ${time}`,
     withDraft: 'This also saves your other changes to this flag.',
+    killed: 'A schedule cannot override the kill switch. Turn the flag on at 0% first, then schedule the launch.',
     past: 'Choose a time in the future.',
     noEffect: 'Users will already get this by then. To postpone a change, first remove it from Upcoming changes.',
     automatic: 'A release or a bandit is setting the percentages. Pause it first.',

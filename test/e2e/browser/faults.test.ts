@@ -123,7 +123,7 @@ test('the last node of a mesh reports that it is isolated, and overwritten chang
   await page.getByText('2 Healthy').waitFor()
   await page.getByRole('link', { name: 'Conflicts' }).click()
   const lost = page.getByRole('listitem').filter({ hasText: 'tax-service' })
-  await lost.getByText(/→ 60% on/).waitFor()
+  await lost.getByText(/gets 60% on/).waitFor()
   await lost.getByRole('button', { name: 'Reapply' }).click()
   await page.getByText('Change reapplied: tax-service').waitFor()
   await expect

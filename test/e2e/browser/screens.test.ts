@@ -111,7 +111,7 @@ test('a phone shows dialogs without scrolling sideways', async () => {
     await page.keyboard.press('Escape')
     await page.getByRole('dialog').waitFor({ state: 'detached' })
   }
-  await check('/ui/segments/beta-testers')
+  await check('/ui/flags/new-checkout', 'Schedule a change')
   await check('/', 'New flag')
   await check('/ui/environments', 'New environment')
   await check('/ui/keys', 'Create API key')

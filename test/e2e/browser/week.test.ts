@@ -169,9 +169,9 @@ test('a release by company gives colleagues the same result', async () => {
   expect(listServed(tester).length).toBeLessThan(companies.length)
 })
 
-test('a launch can be scheduled after a kill switch', async () => {
+test('a launch can be scheduled after a switch-off, but not after the kill switch', async () => {
   await mesh.call(0, 'POST', '/flags', { key: 'retry', environments: { production: { enabled: true } } })
-  await mesh.call(0, 'PATCH', '/flags/retry?environment=production&hold=true', { enabled: false })
+  await mesh.call(0, 'PATCH', '/flags/retry?environment=production', { enabled: false })
   const page = await logIn('/ui/flags/retry?env=production')
   await press(page, 'Schedule a change')
   await press(page, /^Schedule$/)
@@ -179,5 +179,9 @@ test('a launch can be scheduled after a kill switch', async () => {
     .locator('.tile.selected')
     .getByText(/on from/)
     .waitFor()
+  await mesh.call(0, 'PATCH', '/flags/retry?environment=production&hold=true', { enabled: false })
+  await press(page, 'Schedule a change')
+  await page.getByText('A schedule cannot override the kill switch').waitFor()
+  expect(await page.getByRole('button', { name: /^Schedule$/ }).isDisabled()).toBe(true)
   await expectServed('retry', false, false)
 })

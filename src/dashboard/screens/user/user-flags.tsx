@@ -98,6 +98,8 @@ export function UserFlags({ found, onAdd }: UserFlagsProps) {
             [t.why]: ({ flag, now, missing }) =>
               missing.length > 0 ? (
                 <span class="quiet">{t.without(missing, now.variation ?? texts.none)}</span>
+              ) : now.reason !== 'DISABLED' && isUniform(flag, found.environment, now) ? (
+                t.reasons.STATIC
               ) : (
                 reasonOf(flag, found.environment, now)
               ),

@@ -3,7 +3,7 @@ import { useState } from 'preact/hooks'
 import { clusterNow } from '../../../base/cluster-clock.ts'
 import { Button } from '../../../dashboard/components/button.tsx'
 import { Filter, FilterBar } from '../../../dashboard/components/filter-bar.tsx'
-import { ago, exactTime } from '../../../dashboard/components/format.ts'
+import { ago, dayOf } from '../../../dashboard/components/format.ts'
 import { KeyLink } from '../../../dashboard/components/item-table.tsx'
 import { Screen } from '../../../dashboard/components/layout.tsx'
 import { Segmented } from '../../../dashboard/components/segmented.tsx'
@@ -149,7 +149,7 @@ function Cells({ flag, countedSince }: { readonly flag: ListedFlag; readonly cou
         {reasons.map((reason) => (reason === 'finished' ? t.finished : t.reasons[reason](variation))).join(', ')}
       </td>
       <td class="muted" data-label={t.lastAsked}>
-        {lastEvaluatedAt ? <LastEvaluation at={lastEvaluatedAt} /> : t.notSince(exactTime(countedSince))}
+        {lastEvaluatedAt ? <LastEvaluation at={lastEvaluatedAt} /> : t.notSince(dayOf(new Date(countedSince)))}
       </td>
       <td class="muted" data-label={owner && texts.flags.owner}>
         {owner}

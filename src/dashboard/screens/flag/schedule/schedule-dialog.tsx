@@ -18,9 +18,10 @@ import { Stops } from '../../../flags/stops.tsx'
 import { inheritedText } from '../../../flags/turn-on-dialog.tsx'
 import { needsApproval } from '../../../state/approvals.ts'
 import { draft, listPatches, revise, saveDraft } from '../../../state/drafts.ts'
-import { environment, environments } from '../../../state/scope.ts'
+import { environment, environments, flags } from '../../../state/scope.ts'
 import { showProblem } from '../../../state/toast.ts'
 import { showWritten } from '../../../state/undo.ts'
+import { useResponse } from '../../../state/use-response.ts'
 import { taskTexts } from '../../../texts/tasks.ts'
 import { texts } from '../../../texts.ts'
 
@@ -52,7 +53,10 @@ export function ScheduleDialog({ flag, onClose }: ScheduleDialogProps) {
     targeted: share(off, bucketsCount),
     off: 'off',
   } as const
-  const plan = planChange(flag, name, Date.parse(time), choices[audience])
+  const query = { namespace: flag.namespace, key: flag.key, environment: name, held: 'true' }
+  const { body } = useResponse<{ readonly stops: readonly ListedStop[] }>('/stops', query, flag.version)
+  const isKilled = body?.stops.some(({ action }) => action === 'off') && !servedIn(flag, name, clusterNow()).enabled
+  const plan = isKilled ? t.killed : planChange(flag, name, Date.parse(time), choices[audience])
   const base = draft.value?.base ?? flag
   const isValid = typeof plan !== 'string'
   const production = environmentsAffected(base, isValid ? plan : flag, environments.value).filter(isProduction)
@@ -63,6 +67,9 @@ export function ScheduleDialog({ flag, onClose }: ScheduleDialogProps) {
     // If the write fails, the change stays in the save bar.
     revise(mine)
     await saveDraft({ base, mine }, reason)
+    // A node drops a turn-on that a kill switch forbids, and only warns about it.
+    const stored = flags.peek().get(flag.key) ?? mine
+    if (audience !== 'off' && !servedIn(stored, name, Date.parse(time)).enabled) throw new Error(t.killed)
     showWritten(t.done(flag.key, exactTime(time)))
   }
   return (
