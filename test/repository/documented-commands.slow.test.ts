@@ -295,7 +295,7 @@ test('the mesh of "Go to production" takes each migration, lets two teams follow
     releaseAsTeam(url, 'billing', { admin: secret('admin-key'), author: bob, colleague }),
   ])
   for (const commands of proposed)
-    expect(commands).toEqual(['on', 'release', 'release', 'delete', 'on', 'rollout', 'on'])
+    expect(commands).toEqual(['on', 'release', 'release', 'delete', 'on', 'rollout', 'on', 'rollout', 'on'])
 
   const evaluate = async (node: { readonly url: string }) =>
     (await ask(node, 'GET', '/flags/new-checkout/evaluate?user_id=user-4', undefined, secret('orders-api.key')))?.body
