@@ -11,3 +11,15 @@ test.each([
   const node = await createTestbed()
   expect((await node.send('POST', '/flags', { key: 'f', variations: { a, b } })).json).toMatchObject({ type })
 })
+
+test.each(['PUT /flags/f', 'POST /import', 'POST /import?mode=replace', 'POST /import?threeWay=true'])(
+  '%s keeps the stored type while the values are the same',
+  async (request) => {
+    const [method, path] = request.split(' ') as ['PUT' | 'POST', string]
+    const node = await createTestbed()
+    const flag = { key: 'f', variations: { a: 1, b: 2 } }
+    await node.send('POST', '/flags', { ...flag, type: 'boolean' })
+    expect((await node.send(method, path, method === 'PUT' ? flag : { flags: [flag] })).status).toBe(200)
+    expect((await node.send('GET', '/flags/f')).json).toMatchObject({ type: 'boolean' })
+  },
+)
