@@ -31,6 +31,7 @@ const screens = [
   '/ui/mesh',
   '/ui/environments',
   '/ui/segments',
+  '/ui/segments/beta-testers',
   '/ui/stale',
   '/ui/conflicts',
   '/ui/proposals',

@@ -2,6 +2,7 @@ import { describeCondition, joinPieces } from '../../../authoring/description/de
 import { rangeOf, stepPlace, stepWords } from '../../../authoring/description/step-words.ts'
 import type { Step } from '../../../evaluation/compile/explain/trace.ts'
 import { settingsIn } from '../../../evaluation/model/effective-settings.ts'
+import { toSharedKey } from '../../../evaluation/model/override-keys.ts'
 import { ask } from '../../api/client.ts'
 import type { Flag, Json } from '../../api/types.ts'
 import { overviewAt } from '../../changes/lines.ts'
@@ -95,6 +96,6 @@ export function segmentsOf(results: Iterable<UserResult>): readonly string[] {
   const names = new Set<string>()
   for (const { steps = [] } of results)
     for (const { kind, subject, outcome } of steps)
-      if (kind === 'segment' && outcome === true && subject) names.add(subject)
+      if (kind === 'segment' && outcome === true && subject) names.add(toSharedKey(subject))
   return [...names].sort()
 }
