@@ -11,7 +11,7 @@ import type { Stratum } from './stratum.ts'
 
 /** The value of the registers of a finished comparison, so that no data about subjects outlives its purpose. */
 const nothing = new Uint8Array()
-/** Peers can know a comparison before this node does, so its registers stay for this time. */
+/** How long to keep a comparison that no flag has. Its end may be undone, or peers may have seen its start first. */
 const unknownMsMax = 3_600_000
 
 /** A served subject with the weights that applied. */
@@ -75,7 +75,8 @@ export class Samples implements CounterSource {
   /** True if one more comparison with these variations would get no data. */
   isFull({ variations }: Pick<Comparison, 'variations'>): boolean {
     let sampled = variations.length
-    for (const other of this.#open.values()) if (!hasEnded(other, this.#retainedMs)) sampled += other.variations
+    for (const [id, other] of this.#open)
+      if (!this.#unknownSince.has(id) && !hasEnded(other, this.#retainedMs)) sampled += other.variations
     return sampled > sampledVariationsMax
   }
 
@@ -136,19 +137,20 @@ export class Samples implements CounterSource {
   }
 
   /**
-   * Closes all other comparisons. Returns empty values for the registers of comparisons that no flag has any more, of
-   * all writers.
+   * Drops all other comparisons after an hour, and returns empty values for their registers, of all writers. Samples
+   * stay open until then, because a reopened one would overwrite this run's registers.
    */
   retain(ids: ReadonlySet<string>, nowMs: number): RegisterChange[] {
     this.#retainedMs = nowMs
-    for (const id of this.#open.keys()) if (!ids.has(id)) this.#open.delete(id)
     for (const id of ids) this.#unknownSince.delete(id)
-    return [...this.#registers].flatMap(([id, keys]) => {
+    return [...new Set([...this.#registers.keys(), ...this.#open.keys()])].flatMap((id) => {
       if (ids.has(id)) return []
       const since = this.#unknownSince.get(id) ?? nowMs
       this.#unknownSince.set(id, since)
       if (nowMs - since < unknownMsMax) return []
       this.#unknownSince.delete(id)
+      this.#open.delete(id)
+      const keys = this.#registers.get(id) ?? []
       this.#registers.delete(id)
       return [...keys].map((key) => ({ key, value: nothing }))
     })
