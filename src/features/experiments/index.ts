@@ -5,6 +5,7 @@ import type { Feature, NodeServices } from '../../node/feature.ts'
 import type { Usage } from '../usage/model/usage.ts'
 import type { ComparisonData } from './comparison-data.ts'
 import { createComparisonData, hintOf } from './comparison-data.ts'
+import { EndedExperiments } from './ended-experiments.ts'
 import { limitWarning } from './limit-warning.ts'
 import { addMissingDataMetric } from './metrics.ts'
 import type { KeptOutcomes } from './outcomes.ts'
@@ -25,6 +26,7 @@ export function experiments(node: NodeServices, usage: Usage): Experiments {
   const outcomes = keepOutcomes(node)
   const { tracker } = outcomes
   const comparisons = createComparisonData({ catalog, usage, outcomes: tracker })
+  const ended = new EndedExperiments(node, outcomes)
   const batches = new RecentBatches<TrackResponse>()
   const warnings: readonly Warn<FlagDefinition>[] = [
     restartWarning(catalog.ruleset, tracker),
@@ -35,12 +37,18 @@ export function experiments(node: NodeServices, usage: Usage): Experiments {
     comparisons,
     observer: tracker,
     browserRoutes: { '/track': (app, services) => trackRoute(app, services, batches) },
-    routes: (app, services) => experimentRoute(app, { ...services, tracker, comparisons }),
+    routes: (app, services) => experimentRoute(app, { ...services, comparisons, ended }),
     warnings: (...change) => warnings.flatMap((warn) => warn(...change)),
     hints: async (isInView) => (await comparisons.missing()).filter(isInView).map(hintOf),
     metrics: (registry) => addMissingDataMetric(registry, comparisons),
     counters: { outcomes: outcomes.samples.counters },
-    start: outcomes.start,
-    stop: outcomes.stop,
+    start() {
+      outcomes.start()
+      ended.start()
+    },
+    stop() {
+      outcomes.stop()
+      ended.stop()
+    },
   }
 }

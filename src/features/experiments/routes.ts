@@ -1,21 +1,20 @@
 import { FlagsError, flagNotFound } from '../../base/errors.ts'
-import { nodeTime } from '../../base/node-time.ts'
 import { explaining } from '../../http/access/access.ts'
 import { warnOfEnvironment } from '../../http/evaluation/warnings.ts'
 import { keyParams, scopeQuery } from '../../http/schemas.ts'
 import type { RouteServices } from '../../http/services.ts'
 import type { App } from '../../http/types.ts'
 import type { ComparisonData } from './comparison-data.ts'
-import type { OutcomeTracker } from './model/outcome-tracker.ts'
+import type { EndedExperiments } from './ended-experiments.ts'
 import { experimentResponse } from './schemas.ts'
 
 export type ExperimentDeps = Pick<RouteServices, 'catalog' | 'meter'> & {
-  readonly tracker: OutcomeTracker
   readonly comparisons: ComparisonData
+  readonly ended: EndedExperiments
 }
 
 /** Adds `GET /flags/:key/experiment`, which returns the outcomes by variation and their statistical analysis. */
-export function experimentRoute(app: App, { catalog: { ruleset }, tracker, comparisons, meter }: ExperimentDeps): void {
+export function experimentRoute(app: App, { catalog: { ruleset }, comparisons, ended, meter }: ExperimentDeps): void {
   app.route({
     method: 'GET',
     url: '/flags/:key/experiment',
@@ -23,8 +22,8 @@ export function experimentRoute(app: App, { catalog: { ruleset }, tracker, compa
       access: explaining,
       operation: {
         tag: 'Experiments',
-        summary: 'Read the results of an experiment',
-        errorResponses: { 404: 'The flag does not exist or has no experiment' },
+        summary: 'Read the results of a running or ended experiment',
+        errorResponses: { 404: 'The flag does not exist or has no experiment, and there are no final results' },
         responses: { 200: experimentResponse },
       },
     },
@@ -33,16 +32,18 @@ export function experimentRoute(app: App, { catalog: { ruleset }, tracker, compa
       const { key } = request.params
       const { namespace, environment } = request.query
       const flag = ruleset.flag(namespace, key)
-      if (!flag) throw flagNotFound(key)
       const inForce = ruleset.environment(namespace, environment)
       warnOfEnvironment(reply, meter, request.query, inForce)
       const measured = request.permissions.measured(environment, inForce)
-      const report = tracker.experiment(flag, measured, nodeTime.wallMs())
+      const [report, ...earlier] = ended.listReports(namespace, key, measured)
+      const history = earlier.length > 0 && { earlier }
+      if (report && 'endedAt' in report) return { ...report, ...history, warnings: [] }
+      if (!flag) throw flagNotFound(key)
       if (!report)
         throw new FlagsError('NOT_FOUND', `The flag "${key}" has no experiment. Add one with PATCH {"experiment": …}.`)
       const missing = await comparisons.missingOf(flag, measured)
       const own = missing.filter(({ kind }) => kind === 'experiment')
-      return { ...report, warnings: own.map(({ message }) => message) }
+      return { ...report, ...history, warnings: own.map(({ message }) => message) }
     },
   })
 }

@@ -26,13 +26,15 @@ const variationReport = z.object({
     .describe('The difference relative to the control'),
   capped: z.int().optional(),
 })
-export const experimentResponse = () =>
+const experimentReport = () =>
   z.object({
     key: z.string(),
     environment: z.string(),
     control: z.string(),
     subjects: z.int(),
+    sampledOneIn: z.int().optional().describe('In a large experiment, the variations count one in this many subjects'),
     since: z.string().optional(),
+    endedAt: z.string().optional().describe('Present if the experiment has ended, and these are its final results'),
     events: z.array(
       z.object({
         name: z.string(),
@@ -46,7 +48,11 @@ export const experimentResponse = () =>
     sampleRatio: z.object({ p: z.number(), mismatch: z.boolean() }),
     switched: z.number().describe('The share of subjects who got several variations although no weight changed'),
     verdict: z.string().describe('A summary of the result'),
+  })
+export const experimentResponse = () =>
+  experimentReport().extend({
     warnings,
+    earlier: z.array(experimentReport()).optional().describe('Final results of earlier experiments, newest first'),
   })
 
 export type ExperimentResponse = z.infer<ReturnType<typeof experimentResponse>>

@@ -12,10 +12,12 @@ import {
   type Start,
   scopeOptions,
 } from '../../../cli/connection/session.ts'
+import { utcTime } from '../../../cli/output/ago.ts'
 import { formatTable } from '../../../cli/output/table.ts'
 import { UsageError } from '../../../config/option-parser.ts'
 import type { Experiment, Flag } from '../../../evaluation/model/model.ts'
 import { defaultControl } from '../model/default-control.ts'
+import { describeSampling } from '../model/describe-sampling.ts'
 import type { ExperimentResponse } from '../schemas.ts'
 import { describeWarnings } from './describe-warnings.ts'
 
@@ -34,7 +36,7 @@ export function addExperimentCommand(program: Command, start: Start): void {
     .argument('<key>', 'flag key')
     .option('--event <names...>', 'start an experiment with the events that you want to increase')
     .option('--control <variation>', 'compare with this variation (default: the off variation)')
-    .option('--end', 'end the experiment')
+    .option('--end', 'end the experiment and keep its final results')
     .addOption(new DryRunOption())
     .addOption(reasonOption())
   addConnectionOptions(experiment, 'namespace', 'environment').action(
@@ -52,7 +54,7 @@ export function addExperimentCommand(program: Command, start: Start): void {
           `${key} has no experiment. Start one: flags-mesh experiment ${key} --event NAME${scopeOptions({ namespace })}`,
         )
       })
-      await print(report, () => describeReport(report as ExperimentResponse))
+      await print(report, () => describeResults(report as ExperimentResponse))
     }),
   )
 }
@@ -85,7 +87,12 @@ async function changeExperiment(session: Session, flag: Flag, options: Experimen
   await print(response, () => `${done}.\n`)
 }
 
-function describeReport({ control, verdict, events, warnings }: ExperimentResponse): string {
+function describeResults({ warnings, earlier = [], ...latest }: ExperimentResponse): string {
+  return [describeReport(latest) + describeWarnings(warnings), ...earlier.map(describeReport)].join('\n')
+}
+
+function describeReport(report: Omit<ExperimentResponse, 'warnings'>): string {
+  const { control, verdict, events, subjects, sampledOneIn, endedAt } = report
   const rows = events.flatMap(({ name, kind, variations }) => {
     const formatted = (value: number) =>
       kind === 'conversion' ? `${Number((value * 100).toPrecision(3))} %` : String(Number(value.toPrecision(3)))
@@ -98,5 +105,7 @@ function describeReport({ control, verdict, events, warnings }: ExperimentRespon
     ])
   })
   const table = formatTable([['EVENT', 'VARIATION', 'USERS', 'RESULT', `COMPARED WITH ${control}`], ...rows])
-  return `${verdict}\n\n${table}${describeWarnings(warnings)}`
+  const heading = endedAt ? `Final results, ended ${utcTime(endedAt)}\n` : ''
+  const sampling = sampledOneIn ? `\nAbout ${subjects} users. ${describeSampling(sampledOneIn)}\n` : ''
+  return `${heading}${verdict}\n\n${table}${sampling}`
 }

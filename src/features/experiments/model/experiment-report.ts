@@ -39,6 +39,8 @@ export interface ExperimentReport {
   readonly control: string
   /** All served subjects. An estimate if the sample is full. */
   readonly subjects: number
+  /** Present if the sample is full: the variations then count one in this many subjects. */
+  readonly sampledOneIn?: number
   /** Time of the first evaluation. */
   readonly since?: string
   /** The first event decides. The results of the others are not corrected for multiple comparisons. */

@@ -29,11 +29,13 @@ export function reportExperiment(
   const p = Math.min(1, Math.exp(-sample.findings.raise('ratio', sample.ratioEvidence())))
   const since = sample.served.flatMap((set) => set.all()).reduce((first, { at }) => Math.min(first, at), Infinity)
   const hasBegun = since < Infinity
+  const sampledOneIn = 2 ** (sample.served[0]?.level ?? 0)
   const report = {
     key: flag.key,
     environment,
     control: experiment.control,
-    subjects: counted.subjects * 2 ** (sample.served[0]?.level ?? 0),
+    subjects: counted.subjects * sampledOneIn,
+    ...(sampledOneIn > 1 && { sampledOneIn }),
     since: hasBegun ? formatInstant(since * 1_000) : undefined,
     events: experiment.events.map((event, place) =>
       reportEvent(

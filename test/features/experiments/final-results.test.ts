@@ -1,0 +1,72 @@
+import { expect, onTestFinished, test, vi } from 'vitest'
+import { Samples } from '../../../src/features/experiments/model/samples.ts'
+import { pooled } from '../../../src/features/experiments/model/stratum.ts'
+import { subjectHash } from '../../../src/features/experiments/model/subject-hash.ts'
+import type { ExperimentResponse } from '../../../src/features/experiments/schemas.ts'
+import { createNodeToAsk } from '../../cli/mesh-to-ask.ts'
+import { adminKey } from '../../http/access-keys.ts'
+
+const experiment = { control: 'off', events: [{ name: 'purchase', kind: 'conversion', better: 'up' }] }
+
+async function startExperiment() {
+  const { run, as } = await createNodeToAsk()
+  await as(adminKey, 'POST', '/flags', { key: 'f', enabled: true, rolloutPercentage: 50, experiment })
+  async function evaluate(): Promise<void> {
+    for (let i = 0; i < 20; i++) await as(adminKey, 'GET', `/flags/f/evaluate?user_id=user-${i}`)
+  }
+  await evaluate()
+  const read = async (key = 'f') => (await as(adminKey, 'GET', `/flags/${key}/experiment`)).json as ExperimentResponse
+  const running = await read()
+  return {
+    run,
+    as,
+    evaluate,
+    read,
+    running,
+    final: { subjects: 20, events: running.events, endedAt: expect.any(String) },
+  }
+}
+
+test('results stay readable after the end, and the experiment resumes if it comes back', async () => {
+  const { run, as, read, running, final } = await startExperiment()
+  await run('experiment', 'f', '--end')
+  expect(await read()).toMatchObject(final)
+  expect((await run('experiment', 'f')).out).toMatch(/^Final results, ended .*purchase +on/s)
+  await as(adminKey, 'PATCH', '/flags/f', { experiment })
+  expect(await read()).toEqual(running)
+})
+
+test('results survive a rollout to 100%, which moves the control group', async () => {
+  const { run, evaluate, read, final } = await startExperiment()
+  await run('rollout', 'f', '100')
+  onTestFinished(() => void vi.useRealTimers())
+  vi.setSystemTime(Date.now() + 5_000)
+  await evaluate()
+  expect(await read()).toMatchObject(final)
+  await run('experiment', 'f', '--end')
+  expect(await read()).toMatchObject(final)
+})
+
+test('results survive other metrics and a rename', async () => {
+  const { run, read, final } = await startExperiment()
+  await run('experiment', 'f', '--event', 'refund')
+  await run('rename', 'f', 'g')
+  expect(await read('g')).toMatchObject({ subjects: 0, earlier: [final] })
+})
+
+test('results survive the deletion of the flag', async () => {
+  const { as, read, final } = await startExperiment()
+  await as(adminKey, 'DELETE', '/flags/f')
+  expect(await read()).toMatchObject(final)
+})
+
+test("a node keeps an ended comparison's subjects for an hour, so that an undo loses none", () => {
+  const samples = new Samples({ run: 'a', read: () => undefined })
+  const comparison = { kind: 'experiment', id: 'c', variations: ['on', 'off'], events: [] } as const
+  samples.expose({ comparison, stratum: pooled, variation: 0, hash: subjectHash('1'.repeat(64)), bucket: 0 }, 0)
+  samples.retain(new Set(), 0)
+  samples.retain(new Set(), 3_599_000)
+  expect(samples.of(comparison)?.subjects).toBe(1)
+  samples.retain(new Set(), 3_600_000)
+  expect(samples.of(comparison)?.subjects).toBe(0)
+})
