@@ -3,23 +3,25 @@ import { clashes, merged, withPart } from '../../../authoring/edits/merge-edits.
 import { measuredEventsMax } from '../../../base/limits.ts'
 import { isProduction } from '../../../base/production.ts'
 import { get, Problem, pathOf } from '../../../dashboard/api/client.ts'
-import type { Experiment, Flag } from '../../../dashboard/api/types.ts'
+import type { Experiment, Flag, Weight } from '../../../dashboard/api/types.ts'
 import { Button, RemoveButton } from '../../../dashboard/components/button.tsx'
 import { SelectField } from '../../../dashboard/components/fields.tsx'
+import { now } from '../../../dashboard/components/format.ts'
 import { Card } from '../../../dashboard/components/layout.tsx'
 import { ReasonDialog } from '../../../dashboard/components/reason-dialog.tsx'
 import { ErrorMessage } from '../../../dashboard/components/states.tsx'
+import { PatchPreview } from '../../../dashboard/flags/impact.tsx'
 import { MergeDialog } from '../../../dashboard/screens/flag/merge-dialog.tsx'
-import { flagPath } from '../../../dashboard/screens/paths.ts'
 import type { Draft } from '../../../dashboard/state/drafts.ts'
 import { environment, may } from '../../../dashboard/state/scope.ts'
 import { showWritten } from '../../../dashboard/state/undo.ts'
 import { patchFlag } from '../../../dashboard/state/writes.ts'
 import { texts } from '../../../dashboard/texts.ts'
-import { settingsIn } from '../../../evaluation/model/effective-settings.ts'
 import { defaultControl } from '../model/default-control.ts'
+import { planStart, suggestSplit } from '../model/plan-start.ts'
 import { EventCode, EventField } from './events.tsx'
 import { listOtherEnvironments } from './other-environments.ts'
+import { checkSplit, SplitFields } from './split-fields.tsx'
 import { experimentTexts as t } from './texts.ts'
 
 type Metric = Experiment['events'][number]
@@ -28,13 +30,16 @@ const newMetric: Metric = { name: '', kind: 'conversion', better: 'up' }
 
 interface ExperimentFormProps {
   readonly flag: Flag
+  /** True if saving also sets the split and turns the flag on in the selected environment. */
+  readonly isStarting: boolean
+  readonly canCancel: boolean
   /** Called at the first change, so that the form stays if another user starts an experiment. */
   readonly onEdit: () => void
   readonly onClose: () => void
 }
 
 /** Starts, changes or ends the experiment of a flag. */
-export function ExperimentForm({ flag, onEdit, onClose }: ExperimentFormProps) {
+export function ExperimentForm({ flag, isStarting, canCancel, onEdit, onClose }: ExperimentFormProps) {
   const held = flag.experiment
   const names = Object.keys(flag.variations)
   /** The flag at the start of the edit. */
@@ -44,6 +49,10 @@ export function ExperimentForm({ flag, onEdit, onClose }: ExperimentFormProps) {
   const [problem, setProblem] = useState<Error>()
   const [conflict, setConflict] = useState<Draft>()
   const [isEnding, setEnding] = useState(false)
+  const [chosenSplit, setSplit] = useState<readonly Weight[]>()
+  const split = isStarting ? (chosenSplit ?? suggestSplit(flag, environment.value, now.value)) : undefined
+  const splitError = split && checkSplit(split, control)
+  const settings = isStarting ? planStart(flag, environment.value, split, now.value) : {}
   const others = listOtherEnvironments(flag)
   const end = () => void save(undefined, t.ended(flag.key))
   const set = (index: number, change: Partial<Metric>) =>
@@ -51,7 +60,7 @@ export function ExperimentForm({ flag, onEdit, onClose }: ExperimentFormProps) {
   async function save(experiment: Experiment | undefined, done: string): Promise<void> {
     const edit = { base, mine: withPart(base, 'experiment', experiment) }
     try {
-      const written = await writeExperiment(edit, flag)
+      const written = await writeExperiment(edit, flag, settings)
       if (!written) return setConflict(edit)
       setBase(written)
       showWritten(done)
@@ -67,20 +76,13 @@ export function ExperimentForm({ flag, onEdit, onClose }: ExperimentFormProps) {
   }
   return (
     <div class="stack">
-      <Card heading={held ? t.edit : t.emptyHeading}>
-        {!isSplit(flag) && (
-          <p class="note spaced">
-            {t.needsRollout(environment.value)}{' '}
-            <a class="link" href={flagPath(flag.key)}>
-              {texts.flag.tabs.targeting}
-            </a>
-          </p>
-        )}
+      <Card heading={isStarting ? t.emptyHeading : t.edit}>
         <form
           class="body form experiment"
           onInput={onEdit}
           onSubmit={(event) => {
             event.preventDefault()
+            if (splitError) return
             void save(
               { control, events: metrics.map((metric) => ({ ...metric, name: metric.name.trim() })) },
               t.started(flag.key),
@@ -103,19 +105,29 @@ export function ExperimentForm({ flag, onEdit, onClose }: ExperimentFormProps) {
           <div class="metric">
             <SelectField label={t.control} value={control} options={names} onChoose={setControl} />
           </div>
+          {split && <SplitFields flag={flag} weights={split} onChange={setSplit} />}
+          {isStarting && !split && <p class="quiet">{t.keepsSplit}</p>}
+          {splitError && (
+            <p class="bad-t" role="alert">
+              {splitError}
+            </p>
+          )}
+          {!splitError && may('write') && Object.keys(settings).length > 0 && (
+            <PatchPreview patches={{ [flag.key]: settings }} />
+          )}
           {others.length > 0 && <p class="note">{t.alsoRestarts(others)}</p>}
           {problem && <ErrorMessage problem={problem} />}
           {may('write') && (
             <footer>
-              {held && (
+              {!isStarting && (
                 <Button look="danger" onClick={others.length > 0 ? () => setEnding(true) : end}>
                   {t.end}
                 </Button>
               )}
               <span class="grow" />
-              {held && <Button onClick={onClose}>{texts.cancel}</Button>}
-              <button type="submit" class="btn primary">
-                {held ? t.save : t.start}
+              {canCancel && <Button onClick={onClose}>{texts.cancel}</Button>}
+              <button type="submit" class={isStarting && isProduction(environment.value) ? 'btn prod' : 'btn primary'}>
+                {isStarting ? t.start : t.save}
               </button>
             </footer>
           )}
@@ -143,15 +155,17 @@ export function ExperimentForm({ flag, onEdit, onClose }: ExperimentFormProps) {
  * Merges the edited experiment into `newest`, or into a newer version that the page has not received yet. Returns
  * undefined if another user changed the experiment.
  */
-async function writeExperiment(edit: Draft, newest: Flag): Promise<Flag | undefined> {
+async function writeExperiment(edit: Draft, newest: Flag, settings: object): Promise<Flag | undefined> {
   if (clashes(edit.base, edit.mine, newest).length > 0) return undefined
   const { experiment = null } = merged(edit.base, edit.mine, newest, new Set())
   const { key, namespace, version } = newest
   try {
-    return await patchFlag(key, { experiment }, { headers: { 'if-match': `"${version}"` } })
+    return await patchFlag(key, { ...settings, experiment }, { headers: { 'if-match': `"${version}"` } })
   } catch (error) {
     if (!(error instanceof Problem && error.status === 412)) throw error
-    return writeExperiment(edit, await get<Flag>(pathOf('flags', key), { namespace }))
+    // Someone may have just turned the flag off, so the user has to see the new impact first.
+    if (Object.keys(settings).length > 0) throw error
+    return writeExperiment(edit, await get<Flag>(pathOf('flags', key), { namespace }), settings)
   }
 }
 
@@ -182,10 +196,4 @@ function MetricFields({ label, metric: { name, kind, better }, onChange, onRemov
       {onRemove && <RemoveButton label={t.removeMetric(name)} onClick={onRemove} />}
     </fieldset>
   )
-}
-
-/** True if a percentage rollout assigns users in the selected environment. An experiment counts only these users. */
-function isSplit(flag: Flag): boolean {
-  const { fallthrough, rules = [] } = settingsIn(flag, environment.value).targeting
-  return [fallthrough, ...rules.map(({ serve }) => serve)].some((serve) => serve && 'rollout' in serve)
 }

@@ -11,6 +11,8 @@ import { environment, may, namespace } from '../../../dashboard/state/scope.ts'
 import { useResponse } from '../../../dashboard/state/use-response.ts'
 import { taskTexts } from '../../../dashboard/texts/tasks.ts'
 import { texts } from '../../../dashboard/texts.ts'
+import { describeSampling } from '../model/describe-sampling.ts'
+import { isEnrolling } from '../model/plan-start.ts'
 import { DifferenceBar } from './difference-bar.tsx'
 import { ExperimentForm } from './experiment-form.tsx'
 import {
@@ -28,34 +30,48 @@ import { experimentTexts as t } from './texts.ts'
 const minuteMs = 60_000
 const weekMs = 604_800_000
 
+type FormMode = 'start' | 'edit'
+
 interface Report {
   readonly control: string
   readonly subjects: number
+  readonly sampledOneIn?: number
   readonly since?: string
+  readonly endedAt?: string
   readonly events: readonly OutcomeEvent[]
   readonly sampleRatio: { readonly mismatch: boolean }
   readonly verdict: string
-  readonly warnings: readonly string[]
+  readonly warnings?: readonly string[]
+  readonly earlier?: readonly Report[]
 }
 
 /**
- * Shows the results of an experiment: a summary first, then the data. With `isPart`, it shows nothing without an
- * experiment.
+ * Shows the results of an experiment: a summary first, then the data. With `isPart`, it shows nothing without a
+ * running experiment.
  */
 export function Experiment({ flag, isPart }: { readonly flag: Flag; readonly isPart?: boolean }) {
   const query = { namespace: namespace.value, environment: environment.value }
   const path = `${pathOf('flags', flag.key)}/experiment`
   const { body, problem } = useResponse<Report>(path, query, `${flag.version} ${Math.floor(now.value / minuteMs)}`)
-  const [isEditing, setEditing] = useState(false)
-  const hasNone = flag.experiment === undefined || (problem instanceof Problem && problem.status === 404)
-  if (problem && !hasNone) return <ErrorMessage problem={problem} />
-  if (!body && !hasNone) return <div class="card waiting" aria-busy="true" />
+  const [form, setForm] = useState<FormMode>()
+  if (problem && !(problem instanceof Problem && problem.status === 404)) return <ErrorMessage problem={problem} />
+  if (!body && !problem) return <div class="card waiting" aria-busy="true" />
   return (
     <div class="stack">
-      {!isPart && (hasNone || isEditing) && (
-        <ExperimentForm flag={flag} onEdit={() => setEditing(true)} onClose={() => setEditing(false)} />
+      {!isPart && (form || !(body || flag.experiment)) && (
+        <ExperimentForm
+          key={environment.value}
+          flag={flag}
+          isStarting={!flag.experiment || form === 'start'}
+          canCancel={body !== undefined}
+          onEdit={() => setForm(form ?? 'edit')}
+          onClose={() => setForm(undefined)}
+        />
       )}
-      {body && !hasNone && <Findings flag={flag} report={body} onEdit={isPart ? undefined : () => setEditing(true)} />}
+      {body && !(isPart && body.endedAt) && (
+        <Findings flag={flag} report={body} onOpen={isPart ? undefined : setForm} />
+      )}
+      {!isPart && body?.earlier?.map((report) => <EarlierFindings key={report.endedAt} flag={flag} report={report} />)}
       <Panels place="experiment" flag={flag} />
     </div>
   )
@@ -64,37 +80,65 @@ export function Experiment({ flag, isPart }: { readonly flag: Flag; readonly isP
 interface FindingsProps {
   readonly flag: Flag
   readonly report: Report
-  readonly onEdit: (() => void) | undefined
+  readonly onOpen?: ((form: FormMode) => void) | undefined
 }
 
-function Findings({ flag, report: body, onEdit }: FindingsProps) {
+function EarlierFindings({ flag, report }: FindingsProps) {
+  return (
+    <details>
+      <summary>
+        {t.earlier} {report.endedAt && <Ago at={report.endedAt} />}
+      </summary>
+      <div class="stack">
+        <Findings flag={flag} report={report} />
+      </div>
+    </details>
+  )
+}
+
+function Findings({ flag, report: body, onOpen }: FindingsProps) {
   const [event] = body.events
   const winner = event && !body.sampleRatio.mismatch ? winnerOf(event, body.control) : undefined
   const isYoung = body.since !== undefined && now.value - Date.parse(body.since) < weekMs
+  const canStart = body.subjects === 0 && !isEnrolling(flag, environment.value, now.value)
   return (
     <>
       <div class="card body stack">
+        {body.endedAt && (
+          <p class="muted">
+            <span class="badge">{t.final}</span> {t.endedWhen} <Ago at={body.endedAt} />
+          </p>
+        )}
         <div class="fields">
           <h2 class="finding grow">{event && winner ? winnerText(event, winner) : body.verdict}</h2>
-          {onEdit && may('write') && (
+          {onOpen && may('write') && body.endedAt && (
+            <Button onClick={() => onOpen('edit')}>{flag.experiment ? texts.edit : t.startAnother}</Button>
+          )}
+          {onOpen && may('write') && !body.endedAt && (
             <>
               {winner && <ServeWinner flag={flag} variation={winner.best.variation} isEarly={isYoung} />}
-              <Button onClick={onEdit}>{texts.edit}</Button>
+              {canStart && (
+                <Button look="primary" onClick={() => onOpen('start')}>
+                  {t.startHere(environment.value)}
+                </Button>
+              )}
+              <Button onClick={() => onOpen('edit')}>{texts.edit}</Button>
             </>
           )}
         </div>
         <p class="muted">
           {event && winner && `${differenceSentence(event, winner)} `}
-          {t.subjects(body.subjects)}
+          {(body.sampledOneIn ? t.estimatedSubjects : t.subjects)(body.subjects)}
           {body.since && (
             <>
               , {t.since} <Ago at={body.since} />
             </>
           )}
-          . {isYoung ? t.wait : t.anyTime}
+          . {!body.endedAt && (isYoung ? t.wait : t.anyTime)}
         </p>
+        {body.sampledOneIn && <p class="muted">{describeSampling(body.sampledOneIn)}</p>}
         {body.sampleRatio.mismatch && <p class="note">{t.mismatch}</p>}
-        {body.warnings.map((warning) => (
+        {body.warnings?.map((warning) => (
           <p class="note">{warning}</p>
         ))}
       </div>

@@ -3,6 +3,7 @@ import { capitalized, counted, listed } from '../../../authoring/description/wor
 /** Experiments and their results. */
 export const experimentTexts = {
   subjects: (count: number) => counted(count, 'user'),
+  estimatedSubjects: (count: number) => `About ${counted(count, 'user')}`,
   results: (metric: string, best: string, other: string) => `${metric}: ${best}, ${other}`,
   metrics: {
     conversion: (event: string) => `${capitalized(event)} rate`,
@@ -36,8 +37,16 @@ export const experimentTexts = {
   control: 'Compare with',
   addMetric: 'Add metric',
   removeMetric: (event: string) => `Remove metric ${event}`,
-  needsRollout: (environment: string) =>
-    `An experiment needs a percentage rollout. This flag has none in ${environment}.`,
+  split: (environment: string) => `Percentage of users in ${environment}`,
+  share: (variation: string) => `Percentage for ${variation}`,
+  wrongTotal: 'The percentages must add up to 100.',
+  needsUsers: (control: string) => `Give some users ${control}, and some another variation.`,
+  keepsSplit: 'The experiment uses the percentages that are already set under Targeting.',
+  startHere: (environment: string) => `Start in ${environment}`,
+  startAnother: 'New experiment',
+  final: 'Final results',
+  endedWhen: 'Ended',
+  earlier: 'Earlier experiment, ended',
   start: 'Start experiment',
   started: (key: string) => `Saved the experiment on ${key}`,
   edit: 'Edit experiment',
