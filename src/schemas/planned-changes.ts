@@ -57,7 +57,15 @@ export const proposal = z
     required: z.int().describe('Number of people who must approve it. With 0, an open proposal can be applied'),
     environments: z.array(protection),
     opinions: z.array(opinion),
-    changes: z.array(plannedChange).describe('Definitions are only included when you request a single proposal'),
+    changes: z
+      .array(
+        plannedChange.extend({
+          saved: plannedChange.shape.before.describe(
+            'The definition that the author edited. Present if `before` is what was last served instead',
+          ),
+        }),
+      )
+      .describe('Definitions are only included when you request a single proposal'),
     warnings: z
       .array(z.object({ code: z.string(), path: z.string(), message: z.string(), dependent: z.string().optional() }))
       .optional()

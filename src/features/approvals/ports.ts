@@ -58,7 +58,7 @@ export interface Proposals {
   /** Returns why a person cannot decide about a proposal, or undefined. */
   rejectionOf(proposal: Proposal, person: Person): string | undefined
   /** Returns the changes for approvers. See `ServedBefore`. */
-  shownChanges(proposal: ProposalStatus): readonly ResourceChange[]
+  shownChanges(proposal: ProposalStatus): readonly ShownChange[]
   /** Returns what applying an open proposal would change now, or undefined if there is no such proposal. */
   pendingChanges(id: string): readonly ResourceChange[] | undefined
   /** Returns whether a view includes all changes of a proposal. */
@@ -66,3 +66,8 @@ export interface Proposals {
 }
 
 export type NewOpinion = Pick<Opinion, 'agrees' | 'comment'>
+
+export interface ShownChange extends ResourceChange {
+  /** The definition that the author edited. Present if `before` is what was last served instead. */
+  readonly saved?: object | null
+}

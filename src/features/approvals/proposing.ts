@@ -9,7 +9,7 @@ import type { RouteServices } from '../../http/services.ts'
 import type { App } from '../../http/types.ts'
 import { sessionOf } from '../sign-in/authenticator.ts'
 import type { Approvals } from './approvals.ts'
-import type { Person, ProposalStatus } from './ports.ts'
+import type { Person, ProposalStatus, ShownChange } from './ports.ts'
 import { expiryMsOf } from './proposal-records.ts'
 import { ApprovalRequired } from './write-check.ts'
 
@@ -43,14 +43,14 @@ export function proposalResponse(
   const { proposals } = deps
   const { ruleset } = deps.catalog
   const listed = isWhole ? proposals.shownChanges(status) : new ChangeSummary(status.changes, ruleset.segment).list()
-  const changes = listed.map(({ kind, namespace, key, before, after }) => {
+  const changes = listed.map(({ kind, namespace, key, before, saved = null, after }: ShownChange) => {
     const common = {
       kind,
       namespace,
       key,
       change: before === null ? 'created' : after === null ? 'deleted' : 'updated',
     }
-    return isWhole ? { ...common, before: seen(before), after: seen(after) } : common
+    return isWhole ? { ...common, before: seen(before), saved: seen(saved), after: seen(after) } : common
   })
   return {
     id,

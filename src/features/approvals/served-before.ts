@@ -17,7 +17,7 @@ import { defaultEnvironment, pickTargeting, settingsIn } from '../../evaluation/
 import type { FlagDefinition, Segment, SegmentDefinition } from '../../evaluation/model/model.ts'
 import { flagReferences, reachableFrom } from '../../evaluation/model/references.ts'
 import { sameJson } from '../../evaluation/model/values/same-json.ts'
-import type { ProposalStatus } from './ports.ts'
+import type { ProposalStatus, ShownChange } from './ports.ts'
 
 export interface ServedBeforeDeps {
   readonly ruleset: Definitions
@@ -50,7 +50,7 @@ export class ServedBefore {
     this.#proposal = proposal
   }
 
-  changes(): readonly ResourceChange[] {
+  changes(): readonly ShownChange[] {
     const { changes, segments } = this.#proposal
     const whole = new ChangeSummary(changes, this.#deps.ruleset.segment)
     // The flags first, because they tell when the segments were in use.
@@ -59,13 +59,13 @@ export class ServedBefore {
     const unused = this.#unused()
     const shown = own.map((one) => {
       const isUnseen = one.kind === 'segment' && one.before !== null && unused(one.namespace, one.key)
-      return isUnseen ? { ...one, before: this.#segmentThen(one.namespace, one.key) } : one
+      return isUnseen ? { ...one, saved: one.before, before: this.#segmentThen(one.namespace, one.key) } : one
     })
     return [...shown, ...this.#comingIntoUse(unused)]
   }
 
   /** Replaces the settings of a flag that is off by those that the environments served when it was on. */
-  #flag(change: ResourceChange): ResourceChange {
+  #flag(change: ResourceChange): ShownChange {
     const { kind, namespace, key } = change
     const [before, after] = [change.before, change.after] as (FlagDefinition | null)[]
     if (kind !== 'flag' || !before || !after) return change
@@ -82,7 +82,7 @@ export class ServedBefore {
     this.#served.push(...served)
     // All environments share the variations. They cannot change without approval while one of them serves the flag.
     if (turnedOn.length === ordered.length) shown = { ...shown, variations: served[0]?.flag.variations ?? {} }
-    return { ...change, before: shown }
+    return { ...change, before: shown, saved: before }
   }
 
   /** Returns a function that returns whether no protected environment uses a segment. */
@@ -96,9 +96,9 @@ export class ServedBefore {
   }
 
   /** Returns the segments that come into use, if they have changed since they were in use. */
-  #comingIntoUse(unused: (namespace: string, key: string) => boolean): readonly ResourceChange[] {
+  #comingIntoUse(unused: (namespace: string, key: string) => boolean): readonly ShownChange[] {
     const { segment } = this.#deps.ruleset
-    const found = new Map<string, ResourceChange>()
+    const found = new Map<string, ShownChange>()
     for (const version of this.#proposal.segments) {
       const [namespace = '', name = ''] = version.split('|')
       const key = findWholeKey(name, (one) => segment(namespace, one))
@@ -106,7 +106,7 @@ export class ServedBefore {
       if (!held || !unused(namespace, name) || found.has(`${namespace}|${key}`)) continue
       const after = withoutProvenance(joinParts(held as Segment, (one) => segment(namespace, one)))
       const before = this.#segmentThen(namespace, key)
-      found.set(`${namespace}|${key}`, { kind: 'segment', namespace, key, before, after })
+      found.set(`${namespace}|${key}`, { kind: 'segment', namespace, key, before, saved: after, after })
     }
     return [...found.values()].filter(({ before, after }) => !sameJson(before, after))
   }

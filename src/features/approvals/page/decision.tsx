@@ -11,6 +11,7 @@ import { flagPath } from '../../../dashboard/screens/paths.ts'
 import { protections } from '../../../dashboard/state/approvals.ts'
 import { setDraft } from '../../../dashboard/state/drafts.ts'
 import { chooseEnvironment, flags, isProduction, may, namespace, self } from '../../../dashboard/state/scope.ts'
+import { listEdits } from '../model/list-edits.ts'
 import { missingApprovals } from './proposed-change.tsx'
 import { proposalTexts as t } from './texts.ts'
 
@@ -62,10 +63,13 @@ export function Decision({ proposal, isLate, refusal, onSend, onEmergency }: Dec
             {t.withdraw}
           </Button>
         )}
-        {isPending && may('admin') && (
-          <Button look="danger wide" onClick={() => setEmergency(true)}>
-            {t.emergency}
-          </Button>
+        {isPending && may('admin') && !(mayDecide && isLastApprover(proposal)) && (
+          <details>
+            <summary>{t.moreOptions}</summary>
+            <Button look="danger wide" onClick={() => setEmergency(true)}>
+              {t.emergency}
+            </Button>
+          </details>
         )}
         {isEmergency && (
           <ReasonDialog
@@ -82,15 +86,19 @@ export function Decision({ proposal, isLate, refusal, onSend, onEmergency }: Dec
   )
 }
 
+/** True if the user's approval would apply the proposal. It replaces their earlier opinion. */
+function isLastApprover({ opinions, required }: Proposal): boolean {
+  const others = opinions.filter(({ by, counts }) => counts && by.id !== self.value?.id)
+  return others.every(({ agrees }) => agrees) && others.length + 1 >= required
+}
+
 /** Approves a proposal, or declines it with a comment. The button says whether the approval applies the change. */
 function OpinionForm({ proposal, isLate, onSend }: Pick<DecisionProps, 'proposal' | 'isLate' | 'onSend'>) {
-  const { opinions, required, environments } = proposal
+  const { environments } = proposal
   const [comment, setComment] = useState('')
   const [isDeclined, setDeclined] = useState(false)
   const field = useRef<HTMLTextAreaElement>(null)
-  // The opinion of the user replaces their earlier one.
-  const others = opinions.filter(({ by, counts }) => counts && by.id !== self.value?.id)
-  const isLast = others.every(({ agrees }) => agrees) && others.length + 1 >= required
+  const isLast = isLastApprover(proposal)
   const isReleased = isLast && environments.some(({ environment }) => isProduction(environment))
   const needsComment = isDeclined && comment.trim() === ''
   function decline(): void {
@@ -158,8 +166,9 @@ export function Opinion({
  */
 function ProposeAgain({ proposal: { changes, environments } }: { readonly proposal: Proposal }) {
   const { route } = useLocation()
-  const [change] = changes
-  const isOneFlag = changes.length === 1 && change?.kind === 'flag' && change.change === 'updated'
+  const edits = listEdits(changes)
+  const [change] = edits
+  const isOneFlag = edits.length === 1 && change?.kind === 'flag' && change.change === 'updated'
   if (!isOneFlag || change.namespace !== namespace.value) return null
   return (
     <Button

@@ -1,3 +1,4 @@
+import './approvals.css'
 import type { PageFeature } from '../../../dashboard/page-feature.ts'
 import { proposalsPath } from '../../../dashboard/screens/paths.ts'
 import { hasApprovals, proposals } from './state.ts'

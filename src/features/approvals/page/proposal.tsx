@@ -26,8 +26,10 @@ import { useMoveOn } from '../../../dashboard/state/use-navigation.ts'
 import { useResponse } from '../../../dashboard/state/use-response.ts'
 import { texts } from '../../../dashboard/texts.ts'
 import { addedStepsMs, addsSteps, changedFlags } from '../model/changed-flags.ts'
+import { listEdits } from '../model/list-edits.ts'
 import { ClosedProposal } from './closed.tsx'
 import { Decision } from './decision.tsx'
+import { DormantSettings } from './dormant-settings.tsx'
 import { titleOf } from './proposals.tsx'
 import { StateBadge } from './state-badge.tsx'
 import { proposalTexts as t } from './texts.ts'
@@ -92,7 +94,7 @@ export function ProposalScreen() {
             ))}
             <Card heading={texts.impact.settings}>
               <ul class="planned">
-                {proposal.changes.map((change) => (
+                {listEdits(proposal.changes).map((change) => (
                   <PlannedChange key={`${change.kind} ${change.namespace} ${change.key}`} change={change}>
                     {change.change === 'created' && (
                       <DifferenceList differences={differences(null, change.after ?? null)} />
@@ -102,6 +104,7 @@ export function ProposalScreen() {
                 ))}
               </ul>
             </Card>
+            <DormantSettings changes={proposal.changes} />
           </div>
           <Decision
             key={id}

@@ -55,7 +55,7 @@ function Row({ proposal }: { readonly proposal: Proposal }) {
   const { id, createdAt, author, reason, state } = proposal
   const namespaces = [...new Set(proposal.changes.map(({ namespace }) => namespace))]
   return (
-    <li class="event">
+    <li class="event proposal-row">
       <Moment at={createdAt} />
       <div class="about">
         <p class="what">

@@ -9,6 +9,7 @@ import { proposalPath } from '../../../dashboard/screens/paths.ts'
 import { useResponse } from '../../../dashboard/state/use-response.ts'
 import { texts } from '../../../dashboard/texts.ts'
 import { addedStepsMs, changedFlags } from '../model/changed-flags.ts'
+import { listEdits } from '../model/list-edits.ts'
 import { proposals } from './state.ts'
 import { StateBadge } from './state-badge.tsx'
 import { proposalTexts as t } from './texts.ts'
@@ -17,7 +18,7 @@ import { proposalTexts as t } from './texts.ts'
 export function ProposedChange({ proposal: { id, environments } }: { readonly proposal: Proposal }) {
   // The content of a proposal never changes.
   const { body, problem } = useResponse<Proposal>(`/proposals/${id}`)
-  const [change] = body?.changes ?? []
+  const [change] = listEdits(body?.changes ?? [])
   if (!change) return <NotLoaded what="changes" problem={problem} />
   const all = change.change === 'updated' ? differences(change.before ?? null, change.after ?? null) : []
   // The first release in an environment also lists the settings that it inherits.
