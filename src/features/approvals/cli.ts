@@ -16,14 +16,16 @@ import {
 import { ago, utcTime } from '../../cli/output/ago.ts'
 import { restrictedPlace } from '../../cli/output/change-text.ts'
 import { formatImpact } from '../../cli/output/impact-text.ts'
-import { describeReport } from '../../cli/output/import-report.ts'
+import { describeReport, listPlannedChanges } from '../../cli/output/import-report.ts'
 import { formatPlan } from '../../cli/output/plan.ts'
 import { formatList } from '../../cli/output/table.ts'
 import type { Terminal } from '../../cli/output/terminal.ts'
 import { warningsOf } from '../../cli/output/warnings-of.ts'
 import { UsageError } from '../../config/option-parser.ts'
+import { sameJson } from '../../evaluation/model/values/same-json.ts'
 import type { ApiResponse } from '../../schemas/responses.ts'
 import { addsSteps, changedFlags } from './model/changed-flags.ts'
+import { listEdits } from './model/list-edits.ts'
 import type { ProtectionList } from './schemas.ts'
 
 type Proposal = ApiResponse<'proposal'>
@@ -192,6 +194,14 @@ function plansOf(proposal: Proposal): readonly string[] {
     )
 }
 
+/** Lists the settings that were saved without approval while they had no effect. */
+function describeDormant({ changes }: Proposal): string {
+  const dormant = changes.filter(({ before, saved }) => saved && !sameJson(before, saved))
+  return dormant.length > 0
+    ? `What goes live, including existing settings:\n${listPlannedChanges({ changes: dormant })}`
+    : ''
+}
+
 function describeProposal(proposal: Proposal, terminal: Terminal): string {
   const { url, state, author, reason, changes, warnings, opinions, required } = proposal
   const isByKey = author.id !== '' && !author.id.startsWith(personPrefix)
@@ -211,11 +221,12 @@ function describeProposal(proposal: Proposal, terminal: Terminal): string {
       {
         flags: countsOf('flag'),
         segments: countsOf('segment'),
-        changes: changes.map(complete),
+        changes: listEdits(changes).map(complete),
         warnings,
       },
       terminal,
     ),
+    describeDormant(proposal),
     required === 0
       ? 'needs no approval, because it no longer affects a protected environment\n'
       : `needs ${required === 1 ? '1 approval' : `${required} approvals`}${isByKey ? ', one more because an API key has proposed it' : ''}\n`,
