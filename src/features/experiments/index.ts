@@ -37,7 +37,7 @@ export function experiments(node: NodeServices, usage: Usage): Experiments {
     comparisons,
     observer: tracker,
     browserRoutes: { '/track': (app, services) => trackRoute(app, services, batches) },
-    routes: (app, services) => experimentRoute(app, { ...services, comparisons, ended }),
+    routes: (app, services) => experimentRoute(app, { ...services, comparisons }, ended),
     warnings: (...change) => warnings.flatMap((warn) => warn(...change)),
     hints: async (isInView) => (await comparisons.missing()).filter(isInView).map(hintOf),
     metrics: (registry) => addMissingDataMetric(registry, comparisons),

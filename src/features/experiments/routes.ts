@@ -6,15 +6,20 @@ import type { RouteServices } from '../../http/services.ts'
 import type { App } from '../../http/types.ts'
 import type { ComparisonData } from './comparison-data.ts'
 import type { EndedExperiments } from './ended-experiments.ts'
+import type { OutcomeTracker } from './model/outcome-tracker.ts'
 import { experimentResponse } from './schemas.ts'
 
 export type ExperimentDeps = Pick<RouteServices, 'catalog' | 'meter'> & {
   readonly comparisons: ComparisonData
-  readonly ended: EndedExperiments
+  readonly tracker: OutcomeTracker
 }
 
 /** Adds `GET /flags/:key/experiment`, which returns the outcomes by variation and their statistical analysis. */
-export function experimentRoute(app: App, { catalog: { ruleset }, comparisons, ended, meter }: ExperimentDeps): void {
+export function experimentRoute(
+  app: App,
+  { catalog: { ruleset }, comparisons, meter }: Omit<ExperimentDeps, 'tracker'>,
+  ended: EndedExperiments,
+): void {
   app.route({
     method: 'GET',
     url: '/flags/:key/experiment',

@@ -80,10 +80,16 @@ test('an experiment starts from one form, and keeps its results when the winner 
     if (i % 10 < (production.isEnabled('checkout', user) ? 7 : 2)) production.track('purchase', user)
   await production.flush()
   await page.reload()
-  await press(page, 'Give everyone “on”')
-  await page.getByRole('dialog').getByRole('button', { name: 'Give everyone' }).click()
-  await expect.poll(() => measureShare('checkout')).toBe(1)
-  await page.getByText('Final results').waitFor()
+  async function shipWinner(): Promise<void> {
+    await press(page, 'Give everyone “on”')
+    await page.getByRole('dialog').getByRole('button', { name: 'Give everyone' }).click()
+    await expect.poll(() => measureShare('checkout')).toBe(1)
+    await page.getByText('Final results').waitFor()
+  }
+  await shipWinner()
+  await press(page, 'Undo')
+  await expect.poll(() => measureShare('checkout')).toBeCloseTo(0.4, 1)
+  await shipWinner()
   await page.getByText(/600 users/).waitFor()
   expect(await accessibilityFaults(page)).toEqual([])
 
@@ -152,4 +158,15 @@ test('a turn-on separates the change from the settings that go live, and tucks t
   await expect
     .poll(() => ['tester', 'customer'].map((targetingKey) => production.isEnabled('invoices', { targetingKey })))
     .toEqual([true, false])
+})
+
+test('a scheduled turn-on lists no untouched settings as changed', async () => {
+  await protect()
+  await mesh.call(0, 'POST', '/flags', { key: 'later', environments: { production: { enabled: false, ...betaOnly } } })
+  const switchSchedule = [{ at: new Date(Date.now() + 86_400_000).toISOString(), enabled: true }]
+  await mesh.call(0, 'PATCH', '/flags/later?propose=true', { environments: { production: { switchSchedule } } })
+  const page = await signIn('ada', '/ui/proposals')
+  await openProposal(page)
+  expect(await page.locator('.card', { hasText: 'Changed settings' }).innerText()).not.toMatch(/beta|Variations/)
+  await page.getByText('Existing settings that go live').waitFor()
 })

@@ -21,7 +21,7 @@ test('final results survive a restart and a backup, even if an older node ends t
   await ask(old, 'POST', '/flags', { key: 'pay', enabled: true, rolloutPercentage: 50, experiment })
   for (let i = 0; i < 40; i++) await ask(i % 2 ? old : current, 'GET', `/flags/pay/evaluate?user_id=user-${i}`)
   await restart()
-  await expect.poll(read, { timeout: 70_000 }).toMatchObject({ subjects: 40 })
+  await expect.poll(() => read(), { timeout: 70_000 }).toMatchObject({ subjects: 40 })
 
   await ask(old, 'PATCH', '/flags/pay', { experiment: null })
   const final = await read()

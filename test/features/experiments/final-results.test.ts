@@ -3,13 +3,15 @@ import { Samples } from '../../../src/features/experiments/model/samples.ts'
 import { pooled } from '../../../src/features/experiments/model/stratum.ts'
 import { subjectHash } from '../../../src/features/experiments/model/subject-hash.ts'
 import type { ExperimentResponse } from '../../../src/features/experiments/schemas.ts'
-import { createNodeToAsk } from '../../cli/mesh-to-ask.ts'
+import { createMeshToAsk } from '../../cli/mesh-to-ask.ts'
 import { adminKey } from '../../http/access-keys.ts'
 
 const experiment = { control: 'off', events: [{ name: 'purchase', kind: 'conversion', better: 'up' }] }
 
 async function startExperiment() {
-  const { run, as } = await createNodeToAsk()
+  // Any setting gets the test a new node. A reused one would remember the experiments that other tests ended.
+  const { run, beds } = await createMeshToAsk(0, { signIn: undefined })
+  const { as } = beds[0]!
   await as(adminKey, 'POST', '/flags', { key: 'f', enabled: true, rolloutPercentage: 50, experiment })
   async function evaluate(): Promise<void> {
     for (let i = 0; i < 20; i++) await as(adminKey, 'GET', `/flags/f/evaluate?user_id=user-${i}`)
