@@ -56,8 +56,6 @@ export function clockTime(at: Date): string {
   return at.toLocaleTimeString('en-GB', clock)
 }
 
-export const weekdayTime = (at: string) => exactTime(at)
-
 /** `1,204` */
 export function count(number: number): string {
   return number.toLocaleString('en')

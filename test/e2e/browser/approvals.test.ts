@@ -105,7 +105,7 @@ test('turning off takes one click, and an outdated proposal is compared with the
   await ada.locator('ins').getByText('"ads"', { exact: true }).waitFor()
   const members = await mesh.call(0, 'PATCH', '/segments/beta-testers?propose=true', { included: ['user-4711'] })
   await ada.goto(`${mesh.node(0).url}/ui/proposals/${members.id}`)
-  await ada.getByText('user-4711').waitFor()
+  await ada.getByText('user-4711').first().waitFor()
   await ada
     .locator('.impact')
     .getByText(/new-checkout/)

@@ -7,7 +7,7 @@ import type { Flag, Proposal } from '../../../dashboard/api/types.ts'
 import { issueWords } from '../../../dashboard/changes/issue-words.ts'
 import { differences } from '../../../dashboard/changes/lines.ts'
 import { servedWords } from '../../../dashboard/changes/served-words.ts'
-import { now, weekdayTime } from '../../../dashboard/components/format.ts'
+import { exactTime, now } from '../../../dashboard/components/format.ts'
 import { Card } from '../../../dashboard/components/layout.tsx'
 import { ErrorMessage, Skeleton } from '../../../dashboard/components/states.tsx'
 import { Ago } from '../../../dashboard/components/time.tsx'
@@ -156,7 +156,7 @@ function Planned({ proposal }: { readonly proposal: Proposal }) {
           <div class="body">
             <PlanList
               label={t.plan(after.key, environment)}
-              lines={scheduleLines(after, environment, { label: t.afterApproval, atMs: now.value }, weekdayTime)}
+              lines={scheduleLines(after, environment, { label: t.afterApproval, atMs: now.value }, exactTime)}
             />
           </div>
         </Card>
