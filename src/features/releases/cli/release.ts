@@ -140,9 +140,14 @@ async function runRelease(session: Session, named: string, options: ReleaseOptio
     }
   }
   const plan = planNow()
-  const { text, impact } = await describePlan(session, { flag, environment }, plan.patch, plan.flag)
+  const { text, impact, warnings } = await describePlan(session, { flag, environment }, plan.patch, plan.flag)
   if (options.dryRun) await print({ ...planJson(plan, environment), impact }, () => text)
   else session.printPlan(text)
+  // The write reports these too, but by then the user has decided.
+  for (const { code, message } of options.yes && !options.dryRun ? [] : warnings) {
+    if (code === 'RULE_HIDDEN' || code === 'ROLLOUT_IN_RULE') warn(`this release ${message}`)
+    if (code === 'SDK_UNSUPPORTED') warn(message)
+  }
   const replaced = describeNextStep(flag, environment, clusterNow(), utcTime)
   if (replaced !== undefined) warn(`this plan replaces the schedule of ${key}, whose next step is ${replaced}`)
   if (options.resume && !steps && !formerPace(log, environment, plan.variation))
@@ -196,8 +201,6 @@ async function describePlan(session: Session, place: RolloutPlace, patch: object
     | undefined
   for (const { code, message } of report?.warnings ?? []) {
     if (code === 'SWITCH_OFF_ENDED') session.warn(`with this plan, ${flag.key} ${message}`)
-    if (code === 'RULE_HIDDEN' || code === 'ROLLOUT_IN_RULE') session.warn(`this release ${message}`)
-    if (code === 'SDK_UNSUPPORTED') session.warn(message)
   }
   const after = report?.changes?.[0]?.after ?? expected ?? flag
   const others = environmentsAffected(flag, after, await environmentNames(session))
@@ -205,7 +208,7 @@ async function describePlan(session: Session, place: RolloutPlace, patch: object
   const plans = Map.groupBy(names, (name) => JSON.stringify(planLines(after, name, clusterNow(), utcTime)))
   const steps = Array.from(plans, ([lines, equal]) => formatPlan(flag.key, listed(equal), JSON.parse(lines))).join('')
   const impact = report?.impact
-  return { text: steps + formatImpact(impact), impact }
+  return { text: steps + formatImpact(impact), impact, warnings: report?.warnings ?? [] }
 }
 
 async function readLog({ api }: Session, { namespace, key }: Flag): Promise<readonly LoggedFlag[]> {
