@@ -25,7 +25,11 @@ const change = z.object({
   canceled: z.boolean().optional().describe('True if it begins because a scheduled step no longer happens'),
 })
 
-const note = z.object({ ...place, code: z.enum(['UNCHECKED', 'OFF', 'LATER_STEPS', 'BROWSERS']), message: z.string() })
+const note = z.object({
+  ...place,
+  code: z.enum(['UNCHECKED', 'OFF', 'LATER_STEPS', 'RESTART', 'BROWSERS']),
+  message: z.string(),
+})
 
 const wholeImpact: z.ZodType<Impact> = z
   .object({

@@ -6,6 +6,7 @@ import { rolloutIn, servedIn } from '../../evaluation/model/served.ts'
 import { sameJson } from '../../evaluation/model/values/same-json.ts'
 import { describeShares } from '../description/settings-text.ts'
 import { listed } from '../description/words.ts'
+import { restartsEvidence } from '../edits/variations-in-effect.ts'
 import type { Note } from './impact.ts'
 import type { Sides } from './snapshot.ts'
 
@@ -22,6 +23,11 @@ export function* listFlagNotes(
       : 'Browser apps no longer receive the flag, and use the default in their code.'
     yield { code: 'BROWSERS', message }
   }
+  if (before && !staysOff(after, environment, nowMs) && restartsEvidence(before, after, environment, nowMs))
+    yield {
+      code: 'RESTART',
+      message: 'The list of variations changes, so the running experiment, guard or bandit starts over.',
+    }
   const [oldSteps, steps] = [before, after].map((flag) => flag && describeUndatedSteps(flag, environment, nowMs))
   if (steps !== oldSteps)
     yield {

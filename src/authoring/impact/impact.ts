@@ -63,6 +63,7 @@ export interface Note {
     | 'UNCHECKED' // The search could not cover some users, so the result is incomplete.
     | 'OFF' // Nobody is affected because the flag is off.
     | 'LATER_STEPS' // Percentages will change at times that are not known yet.
+    | 'RESTART' // An experiment, guard or bandit starts counting again.
     | 'BROWSERS' // Browser keys start or stop receiving the flag.
   readonly message: string
 }

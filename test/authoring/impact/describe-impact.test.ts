@@ -283,3 +283,9 @@ test('an override reads like an edit of its segment', () => {
       Users in segment beta lose the feature."
   `)
 })
+
+test('a new variation that restarts an experiment says so', () => {
+  const experiment = { control: 'red', events: [{ name: 'buy', kind: 'conversion', better: 'up' }] }
+  const running = { ...colors, experiment, fallthrough: split({ red: 50, blue: 50 }) }
+  expect(describeEdit(running, { variations: { ...colors.variations, pink: 'pink' } })).toContain('starts over')
+})
