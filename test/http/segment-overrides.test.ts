@@ -126,6 +126,18 @@ test('an override can be promoted to another environment repeatedly', async () =
   expect(await send('GET', '/segments/beta')).toMatchObject({ included: ['ann'] })
 })
 
+test("a flag's proposal neither shows staging's override nor depends on it", async () => {
+  const { send, add } = await createNode()
+  await add('bob')
+  await send('PATCH', '/flags/pay?environment=production', { enabled: false })
+  await send('PUT', '/protections/production', { approvals: 1 })
+  const { id } = (await send('PATCH', '/flags?from=staging&environment=production&propose=true', {})) as { id?: string }
+  await add('cat')
+  expect(await send('GET', `/proposals/${id}`)).toMatchObject({ state: 'open', changes: [{ key: 'pay' }] })
+  await add('cat', 'production')
+  expect(await send('GET', `/proposals/${id}`)).toMatchObject({ state: 'outdated' })
+})
+
 test('a staging key writes its own overrides, and nothing else', async () => {
   const { node, served } = await createNode()
   const tester = node.as.bind(null, await node.makeKey({ role: 'write', environments: ['staging'] }))

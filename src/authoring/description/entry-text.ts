@@ -2,7 +2,7 @@ import { allNamespaces } from '../../base/register-keys.ts'
 import { firstNames } from '../../base/text/list-text.ts'
 import { defaultEnvironment } from '../../evaluation/model/effective-settings.ts'
 import type { FlagDefinition } from '../../evaluation/model/model.ts'
-import { toSharedKey } from '../../evaluation/model/override-keys.ts'
+import { parseOverrideKey, toSharedKey } from '../../evaluation/model/override-keys.ts'
 import { type LoggedStop, loggedStopTexts } from '../../evaluation/model/stop.ts'
 import type { TimeText } from './definition-text.ts'
 import { describeSettings } from './settings-text.ts'
@@ -60,7 +60,13 @@ export function proposalVerb(entry: LoggedChange): string {
 /** Names the flags and segments that a proposal changes: `pay and 2 more`. Undefined if the entry lacks them. */
 export function proposedKeys({ before, after }: LoggedChange): string | undefined {
   const { changes = [] } = (after ?? before ?? {}) as LoggedProposal
-  return firstNames([...new Set(changes.map(({ key }) => toSharedKey(key)))], 1) || undefined
+  return firstNames(listChangedKeys(changes), 1) || undefined
+}
+
+/** Overridden segments come first, because promoting one also repoints every flag that uses it. */
+export function listChangedKeys(changes: readonly { readonly key: string }[]): readonly string[] {
+  const keys = changes.map(({ key }) => key)
+  return [...new Set([...keys.filter(parseOverrideKey), ...keys].map(toSharedKey))]
 }
 
 /** Returns the environment of an entry about its approvals, its freeze or its existence. Undefined for others. */

@@ -5,6 +5,7 @@ import type { Impact } from '../../authoring/impact/impact.ts'
 import type { Warning } from '../../authoring/warnings/warning.ts'
 import { ask, type Options } from '../api/client.ts'
 import { exactTime } from '../components/format.ts'
+import { ErrorMessage } from '../components/states.tsx'
 import { namespace } from '../state/scope.ts'
 import { findPatchEnvironment } from '../state/writes.ts'
 import { texts } from '../texts.ts'
@@ -82,11 +83,8 @@ export function ImpactPreview({ path, method, query, body, headers, isBrief }: P
       aria-busy={result?.id !== id}
     >
       {!result && <p class="quiet">{texts.impact.checking}</p>}
-      {error && (
-        <p class="quiet">
-          {texts.notLoaded.preview} {!isBrief && error.message}
-        </p>
-      )}
+      {error && <p class="quiet">{texts.notLoaded.preview}</p>}
+      {error && !isBrief && <ErrorMessage problem={error} />}
       {impact && <ImpactList impact={impact} />}
       {!isBrief && warningTexts(warnings).map((warning) => <p class="note">{warning}</p>)}
     </section>

@@ -110,7 +110,7 @@ export const dataTexts = {
         .join(', '),
     endsRollout: 'Ends a running rollout',
     heading: (name: string, to: string) => `Copy ${name} to ${to}?`,
-    text: (from: string) => `Users get the same variations as in ${from}.`,
+    text: (from: string) => `This copies the on/off state, rules and percentages from ${from}.`,
     copied: (name: string, to: string) => `Copied ${name} to ${to}`,
     same: (from: string, to: string) => `No differences between ${from} and ${to}`,
     sameText: 'All flags have the same settings in both environments.',

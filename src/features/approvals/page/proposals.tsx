@@ -1,3 +1,4 @@
+import { listChangedKeys } from '../../../authoring/description/entry-text.ts'
 import type { Proposal } from '../../../dashboard/api/types.ts'
 import { KeyLink } from '../../../dashboard/components/item-table.tsx'
 import { Card, Screen } from '../../../dashboard/components/layout.tsx'
@@ -7,6 +8,7 @@ import { Moment } from '../../../dashboard/flags/entry.tsx'
 import { paths, proposalPath } from '../../../dashboard/screens/paths.ts'
 import { self } from '../../../dashboard/state/scope.ts'
 import { texts } from '../../../dashboard/texts.ts'
+import { listEdits } from '../model/list-edits.ts'
 import { ProposedChange } from './proposed-change.tsx'
 import { proposals } from './state.ts'
 import { StateBadge } from './state-badge.tsx'
@@ -78,5 +80,6 @@ function Row({ proposal }: { readonly proposal: Proposal }) {
 }
 
 export function titleOf({ changes }: Pick<Proposal, 'changes'>): string {
-  return t.changes(changes[0]?.key ?? '', changes.length - 1)
+  const [first = '', ...others] = listChangedKeys(listEdits(changes))
+  return t.changes(first, others.length)
 }
