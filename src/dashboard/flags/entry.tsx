@@ -11,6 +11,7 @@ import { isolated } from '../../authoring/description/words.ts'
 import { undoWithoutApprovalMs } from '../../base/limits.ts'
 import { isProduction } from '../../base/production.ts'
 import { describeSegmentKey, toSharedKey } from '../../evaluation/model/override-keys.ts'
+import { servedIn } from '../../evaluation/model/served.ts'
 import { loggedStopTexts } from '../../evaluation/model/stop.ts'
 import type { AuditEntry, Flag } from '../api/types.ts'
 import { type Difference, differences } from '../changes/lines.ts'
@@ -23,11 +24,12 @@ import { Ago } from '../components/time.tsx'
 import { flagPath, proposalPath, segmentPath } from '../screens/paths.ts'
 import { needsApproval } from '../state/approvals.ts'
 import { members } from '../state/mesh.ts'
-import { environment, environments, may, namespace, self } from '../state/scope.ts'
+import { environment, environments, flags, may, namespace, self } from '../state/scope.ts'
 import { redo, undo } from '../state/undo.ts'
 import { texts } from '../texts.ts'
 import { DifferenceList } from './difference-list.tsx'
 import { ScopedLink } from './scoped-link.tsx'
+import { toggle } from './switch.tsx'
 
 const t = texts.entry
 
@@ -48,7 +50,8 @@ export function Entry({ entry, showsKey, hasDetails, children }: EntryProps) {
   // If a write changed several environments, its summary describes the one that the link opens.
   const changed = all.toSorted((a, b) => Number(b.environment === linked) - Number(a.environment === linked))
   const [first, ...more] = changed.length > 0 ? withReleaseJoined(changed) : scheduledSentences(entry)
-  const remedy = remedyOf(entry)
+  const killedIn = entry.stops?.find(({ held, action }) => held && action === 'off')?.environment
+  const remedy = killedIn === undefined && remedyOf(entry)
   const isUpdate = entry.before !== null && entry.after !== null
   const sentence = entry.kind === 'grant' ? grantText(entry) : environmentSentence(entry, exactTime)
   const change = entry.kind === 'proposal' ? proposalVerb(entry) : isUpdate && first ? first.summary : undefined
@@ -81,6 +84,7 @@ export function Entry({ entry, showsKey, hasDetails, children }: EntryProps) {
         )}
         {children}
       </div>
+      {killedIn !== undefined && <TurnBackOn entry={entry} name={killedIn} />}
       {may('write') && remedy && (
         <Button icon="undo" onClick={() => void (remedy === 'undo' ? undo : redo)(entry)}>
           {remedy === 'redo' ? t.redo : isUndoProposed(entry) ? texts.proposals.proposeUndo : texts.undo}
@@ -88,6 +92,13 @@ export function Entry({ entry, showsKey, hasDetails, children }: EntryProps) {
       )}
     </li>
   )
+}
+
+/** An undo cannot lift the kill switch. Only turning the flag on does. */
+function TurnBackOn({ entry, name }: { readonly entry: AuditEntry; readonly name: string }) {
+  const flag = entry.namespace === namespace.value ? flags.value.get(entry.key) : undefined
+  if (!flag || !may('write', name) || servedIn(flag, name, now.value).enabled) return null
+  return <Button onClick={() => toggle(flag, name)}>{texts.switchOn.back}</Button>
 }
 
 /** Returns the environments that a change to a flag or segment has reached, including those that inherit it. */

@@ -78,6 +78,7 @@ export const flagsTexts = {
   impact: { heading: 'Who is affected', checking: 'Checking who is affected…', settings: 'Changed settings' },
 
   switchOn: {
+    back: 'Turn back on',
     heading: (key: string) => `Turn on ${key}?`,
     inherited: (from: string, production: string) => `The settings of ${from} also apply to ${production}.`,
     evaluations: (count: number) =>

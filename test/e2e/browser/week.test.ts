@@ -39,6 +39,13 @@ async function logIn(path: string, key = adminKey): Promise<Tab> {
   return page
 }
 
+function evaluateAt(key: string, nowMs: number, users = [tester, customer, {}]): boolean[] {
+  vi.setSystemTime(nowMs)
+  const results = users.map((user) => production.isEnabled(key, user))
+  vi.useRealTimers()
+  return results
+}
+
 const press = (page: Tab, name: string | RegExp) => page.getByRole('button', { name }).last().click()
 const follow = (page: Tab, name: string) => page.getByRole('link', { name, exact: true }).first().click()
 const expectServed = (key: string, toTester: boolean, toCustomer: boolean) =>
@@ -57,15 +64,42 @@ test.each([
   await follow(page, 'Rollouts')
   await page.getByRole('row', { name: new RegExp(`^${key} .*everyone`) }).waitFor()
 
-  const evaluateAt = (nowMs: number) => {
-    vi.setSystemTime(nowMs)
-    const results = [tester, customer, {}].map((user) => production.isEnabled(key, user))
-    vi.useRealTimers()
-    return results
-  }
-  await expect.poll(() => evaluateAt(atMs + 10_000)).toEqual([true, true, true])
-  expect(evaluateAt(atMs - 10_000)).toEqual([hasBeta, false, false])
+  await expect.poll(() => evaluateAt(key, atMs + 10_000)).toEqual([true, true, true])
+  expect(evaluateAt(key, atMs - 10_000)).toEqual([hasBeta, false, false])
   expect((await mesh.call(0, 'GET', '/status')).releases).toContainEqual(expect.objectContaining({ key }))
+})
+
+test.each([
+  ['rule, schedule', [true, false]],
+  ['schedule, rule', [true, false]],
+  ['schedule, exclusion', [false, true]],
+  ['rule, schedule, schedule', [true, false]],
+])('a launch reaches the intended users at the last date after: %s', async (steps, expected) => {
+  const key = steps.replaceAll(', ', '-')
+  await mesh.call(0, 'POST', '/flags', { key })
+  const page = await logIn(`/ui/flags/${key}?env=production`)
+  const readVersion = async () => (await mesh.call(0, 'GET', `/flags/${key}`)).version
+  let atMs = 0
+  for (const step of steps.split(', ')) {
+    const version = await readVersion()
+    if (step === 'schedule') {
+      await press(page, 'Schedule a change')
+      atMs = Date.parse(`${await page.getByLabel('When').inputValue()}Z`)
+      await press(page, /^Schedule$/)
+    } else {
+      await press(page, 'Add rule')
+      await press(page, 'Add segment')
+      await page.getByLabel('In segment').fill('beta')
+      await page.keyboard.press('Tab')
+      if (step === 'exclusion') await page.getByLabel('Serve').first().selectOption('off')
+      await press(page, /^Save to production/)
+    }
+    await expect.poll(readVersion).not.toBe(version)
+    await page.getByRole('button', { name: 'Discard' }).waitFor({ state: 'detached' })
+  }
+  await production.refresh()
+  await expect.poll(() => evaluateAt(key, atMs + 10_000, [tester, customer])).toEqual(expected)
+  expect(evaluateAt(key, atMs - 10_000, [tester, customer])).toEqual([false, false])
 })
 
 test('a rule for a segment reaches its members, whatever the user has left blank', async () => {
@@ -132,6 +166,13 @@ test("a new tab leads from what reached production to production's kill switch",
   await press(page, 'Kill switch in production')
   await press(page, 'Turn off in production')
   await expectServed('pay', false, false)
+  await follow(page, 'Recent changes')
+  await press(page, 'Turn back on')
+  await page
+    .getByRole('dialog')
+    .getByRole('button', { name: /^Turn on/ })
+    .click()
+  await expectServed('pay', true, true)
 })
 
 test("development's kill switch offers production while the flag is on there", async () => {

@@ -39,7 +39,7 @@ test('with --read-only, an agent sees only the tools that change nothing', async
   // No node is necessary to list the tools.
   await start(agent, { FLAGS_URL: 'http://127.0.0.1:9' }, '--read-only')
   const { tools } = await agent.client.listTools()
-  expect([tools.length, tools.every(({ annotations }) => annotations?.readOnlyHint)]).toEqual([6, true])
+  expect([tools.length, tools.every(({ annotations }) => annotations?.readOnlyHint)]).toEqual([7, true])
   await agent.client.close()
 })
 

@@ -34,7 +34,7 @@ import {
   type ReleasePlan,
   type ReleaseRequest,
 } from '../model/plan-release.ts'
-import { paceEntries } from '../model/release-pace.ts'
+import { formerPace, paceEntries } from '../model/release-pace.ts'
 import { planLines } from '../model/release-text.ts'
 import { GuardFields, usualGuard } from './guard-fields.tsx'
 import { releaseTexts as t } from './texts.ts'
@@ -85,7 +85,7 @@ function ReleaseDialog({ flag, environment, onClose }: ReleaseProps & { readonly
   const [typedSteps, setSteps] = useState<string>()
   const [chosenEveryMs, setEveryMs] = useState<number>()
   const [chosenMinUsers, setMinUsers] = useState<number>()
-  const [guard, setGuard] = useState<GuardRequest>(rolloutIn(flag, environment)?.guards?.[0] ?? usualGuard)
+  const [chosenGuard, setGuard] = useState<GuardRequest | undefined>(rolloutIn(flag, environment)?.guards?.[0])
   const { entries, problem } = useAudit({ namespace: flag.namespace, key: flag.key, limit: paceEntries })
   const pace = defaultPace(
     [{ kind: 'flag', at: flag.updatedAt, after: flag }, ...(entries ?? [])],
@@ -93,6 +93,8 @@ function ReleaseDialog({ flag, environment, onClose }: ReleaseProps & { readonly
     variation,
     currentPercentage(flag, environment, variation, now.value),
   )
+  const isResuming = rolloutIn(flag, environment) && formerPace(entries ?? [], environment, variation)
+  const guard = chosenGuard ?? (isResuming ? { ...usualGuard, event: '' } : usualGuard)
   const steps = typedSteps ?? pace.steps.join(', ')
   const everyMs = chosenEveryMs ?? pace.everyMs
   const minUsers = chosenMinUsers ?? pace.minUsers ?? usualMinUsers

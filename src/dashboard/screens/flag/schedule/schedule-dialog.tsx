@@ -2,7 +2,12 @@ import { useState } from 'preact/hooks'
 import { capitalized } from '../../../../authoring/description/words.ts'
 import { environmentsAffected } from '../../../../authoring/edits/affected.ts'
 import { serveOthersOff } from '../../../../authoring/edits/only-targeted.ts'
-import { listChangeTimes, type ScheduledChange, scheduleChange } from '../../../../authoring/edits/schedule-change.ts'
+import {
+  cancelChange,
+  listChangeTimes,
+  type ScheduledChange,
+  scheduleChange,
+} from '../../../../authoring/edits/schedule-change.ts'
 import { clusterNow } from '../../../../base/cluster-clock.ts'
 import { isProduction } from '../../../../base/production.ts'
 import { settingsIn } from '../../../../evaluation/model/effective-settings.ts'
@@ -44,7 +49,7 @@ export function ScheduleDialog({ flag, onClose }: ScheduleDialogProps) {
   const main = names.find((one) => one !== off) ?? off
   const share = (chosen: string, weight: number) => splitWeights(names, off, { variation: chosen, weight })
   const [time, setTime] = useState(() => suggestTime(flag, name))
-  const [audience, setAudience] = useState<Audience>('everyone')
+  const [audience, setAudience] = useState<Audience>(() => suggestAudience(flag, name, off, Date.parse(time)))
   const [variation, setVariation] = useState(main)
   const [split, setSplit] = useState(share(main, 1_000))
 
@@ -61,7 +66,7 @@ export function ScheduleDialog({ flag, onClose }: ScheduleDialogProps) {
   const base = draft.value?.base ?? flag
   const isValid = typeof plan !== 'string'
   const production = environmentsAffected(base, isValid ? plan : flag, environments.value).filter(isProduction)
-  const { rules = [], overrides = {} } = settingsIn(flag, name).targeting
+  const movedMs = isValid ? findRemovedTime(flag, plan, name) : undefined
   const { targeted: _, ...untargeted } = t.audiences
 
   async function save(mine: Flag, reason: string): Promise<void> {
@@ -90,13 +95,14 @@ export function ScheduleDialog({ flag, onClose }: ScheduleDialogProps) {
       <SelectField
         label={t.who}
         value={audience}
-        options={rules.length + Object.keys(overrides).length > 0 ? t.audiences : untargeted}
+        options={isTargeted(flag, name) ? t.audiences : untargeted}
         onChoose={(chosen) => setAudience(chosen as Audience)}
       />
       {audience === 'everyone' && (flag.type !== 'boolean' || names.length > 2) && (
         <SelectField label={t.variation} value={variation} options={names} onChoose={setVariation} />
       )}
       {audience === 'percentage' && <SplitFields weights={split} onChange={setSplit} />}
+      {movedMs !== undefined && <p class="note">{t.postpones(exactTime(movedMs))}</p>}
       {isValid ? (
         <PatchPreview patches={listPatches({ base, mine: plan })} />
       ) : (
@@ -153,8 +159,30 @@ function planChange(flag: Flag, name: string, atMs: number, weights: ScheduledCh
     if (servedIn(flag, name, atMs).weights.length === 0) return t.noDefault
     if (sumWeights(weights) !== bucketsCount) return capitalized(taskTexts.faults.sum(sumWeights(weights) / 100))
   }
-  const planned = scheduleChange(flag, name, { at: new Date(atMs).toISOString(), weights })
-  return planned === flag ? t.noEffect : (planned as Flag)
+  const change = { at: new Date(atMs).toISOString(), weights }
+  const planned = scheduleChange(flag, name, change)
+  if (planned !== flag) return planned as Flag
+  // The same change at a later time postpones it.
+  const formerMs = listChangeTimes(flag, name, clusterNow()).findLast((ms) => ms <= atMs) ?? atMs
+  return formerMs === atMs ? t.noEffect : (scheduleChange(cancelChange(flag, name, formerMs), name, change) as Flag)
+}
+
+function findRemovedTime(before: Flag, after: Flag, name: string): number | undefined {
+  const kept = listChangeTimes(after, name, clusterNow())
+  return listChangeTimes(before, name, clusterNow()).find((atMs) => !kept.includes(atMs))
+}
+
+function isTargeted(flag: Flag, name: string): boolean {
+  const { rules = [], overrides = {} } = settingsIn(flag, name).targeting
+  return rules.length + Object.keys(overrides).length > 0
+}
+
+/** A flag that is off launches to the audience that it has been given. One that is on can only get a wider one. */
+function suggestAudience(flag: Flag, name: string, off: string, atMs: number): Audience {
+  const leavesOthersOff = servedIn(flag, name, atMs).weights.every((one) => one.variation === off || one.weight === 0)
+  return isTargeted(flag, name) && leavesOthersOff && !servedIn(flag, name, clusterNow()).enabled
+    ? 'targeted'
+    : 'everyone'
 }
 
 /** Suggests 09:00 on the day after the last scheduled change, or tomorrow, as the value of a date and time field. */

@@ -8,10 +8,9 @@ import { SelectField } from '../../../components/fields.tsx'
 import { ListField } from '../../../components/list-field.tsx'
 import { TextInput } from '../../../components/text-input.tsx'
 import { Sentence } from '../../../flags/sentence.tsx'
-import { setPart } from '../../../state/drafts.ts'
 import { texts } from '../../../texts.ts'
-import { addTargeting } from './add-targeting.ts'
 import { Line } from './line.tsx'
+import { setTargeting } from './set-targeting.ts'
 import { useBlankRows } from './use-blank-rows.ts'
 
 const t = texts.targeting
@@ -42,8 +41,7 @@ export function Exceptions({ flag, overrides, isNew, onEmpty }: ExceptionsProps)
     const grouped: Record<string, Record<string, string>> = {}
     for (const { attribute, value, variation } of next)
       grouped[attribute] = { ...grouped[attribute], [value]: variation }
-    if (next.length > 0) addTargeting(flag, 'overrides', grouped)
-    else if (all.length > 0) setPart('overrides', grouped)
+    if (next.length + all.length > 0) setTargeting(flag, 'overrides', grouped)
   }
   const [rows, setRows] = useBlankRows(
     all.length === 0 && isNew ? [createBlank(flag)] : all,
@@ -111,7 +109,7 @@ function Editor({ flag, all, set }: EditorProps) {
           </label>
           <ListField
             label={t.value}
-            items={[value]}
+            items={value === '' ? [] : [value]}
             parse={parseList}
             format={formatList}
             onChange={(values) => replace(index, values.length === 0 ? [''] : values)}

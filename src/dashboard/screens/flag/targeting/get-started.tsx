@@ -10,8 +10,8 @@ import { environment, flags, may } from '../../../state/scope.ts'
 import { stored } from '../../../state/stored.ts'
 import { texts } from '../../../texts.ts'
 import { flagPath } from '../../paths.ts'
-import { addTargeting } from './add-targeting.ts'
 import { firstException } from './exceptions.tsx'
+import { setTargeting } from './set-targeting.ts'
 
 const t = texts.start
 const isHidden = stored('flags.started', '')
@@ -44,7 +44,7 @@ export function GetStarted({ flag, onPlan }: GetStartedProps) {
           </a>
         </Step>
         <Step heading={t.tryIt} text={t.tryItText}>
-          <Button onClick={() => addTargeting(flag, 'overrides', firstException(flag, askedUsers.peek()[0]?.key))}>
+          <Button onClick={() => setTargeting(flag, 'overrides', firstException(flag, askedUsers.peek()[0]?.key))}>
             {t.addMe}
           </Button>
         </Step>

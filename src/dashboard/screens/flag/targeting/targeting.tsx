@@ -22,7 +22,6 @@ import { ScheduleCard } from '../schedule/schedule-card.tsx'
 import { ScheduleDialog } from '../schedule/schedule-dialog.tsx'
 import { WeeklyHours } from '../schedule/weekly-hours.tsx'
 import { AboutCard } from './about-card.tsx'
-import { addTargeting } from './add-targeting.ts'
 import { blankCondition, isBlankCondition } from './condition-editor.tsx'
 import { Exceptions } from './exceptions.tsx'
 import { ExistingUsers } from './existing-users.tsx'
@@ -33,6 +32,7 @@ import { Prerequisites } from './prerequisites.tsx'
 import { RolloutSlider } from './rollout-slider.tsx'
 import { RuleEditor } from './rule-editor.tsx'
 import { ServeEditor } from './serve-editor.tsx'
+import { setTargeting } from './set-targeting.ts'
 import { useBlankRows } from './use-blank-rows.ts'
 import { VariationsCard } from './variations-card.tsx'
 
@@ -73,9 +73,7 @@ interface RulesProps {
 function Rules({ flag, stored, onPlan }: RulesProps) {
   const { targeting } = settingsIn(flag, environment.value)
   const { rules: filled = [], fallthrough } = targeting
-  const [rules, setRules] = useBlankRows(filled, isBlankRule, (next) =>
-    next.length > filled.length ? addTargeting(flag, 'rules', next) : setPart('rules', next),
-  )
+  const [rules, setRules] = useBlankRows(filled, isBlankRule, (next) => setTargeting(flag, 'rules', next))
   const [added, setAdded] = useState<string>()
   const add = () => {
     const place = placeOfNewRule(filled)
