@@ -1,6 +1,6 @@
 import { BoundedCache } from '../../base/cache/bounded-cache.ts'
 import type { Address } from '../../replica/ports.ts'
-import { withoutName } from '../discovery/hello.ts'
+import { type Hello, withoutName } from '../discovery/hello.ts'
 import { withoutNames } from './swim-messages.ts'
 
 /** Peers whose form is remembered. Beyond it, the peer with the longest silence is forgotten. */
@@ -12,11 +12,21 @@ const peersMax = 10_000
  */
 export class LegacyMessages {
   readonly #readsNames = new BoundedCache<Address, boolean>(peersMax)
+  /** The incarnation in each peer's last hello with a name. */
+  readonly #namedIncarnations = new BoundedCache<Address, number>(peersMax)
   #hasMetNameless = false
 
-  /** False for a peer that has not sent a message with a name. */
-  readsNames(peer: Address): boolean {
-    return this.#readsNames.get(peer) === true
+  /**
+   * Learns the peer's form from a hello. Returns false for the nameless copy of one, which the caller must ignore. A
+   * node that was rolled back to 0.1.0 has a greater incarnation. `listedIncarnation` alone cannot tell the two apart,
+   * because it may belong to the previous process at that address.
+   */
+  acceptHello(peer: Address, { name, incarnation }: Hello, listedIncarnation = incarnation): boolean {
+    if (name !== null) this.#namedIncarnations.set(peer, incarnation)
+    const isRepeated = incarnation <= listedIncarnation || incarnation === this.#namedIncarnations.get(peer)
+    if (name === null && this.#readsNames.get(peer) && isRepeated) return false
+    this.learn(peer, name !== null)
+    return true
   }
 
   /** `hasName` is true if the hello or update of `peer` contains a name. */

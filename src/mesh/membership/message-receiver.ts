@@ -65,10 +65,7 @@ export class MessageReceiver {
     const { budget, comparison, forms, known, random, sender, swim } = this.#deps
     const { id, name, url, incarnation, viewDigest } = hello
     const update = known.withName({ host: from, state: alive, incarnation, meta: { id, url, left: false, name } })
-    // The second form of a known hello. After a rollback, the incarnation is greater.
-    const isRepeated = incarnation <= (known.get(from)?.incarnation ?? incarnation)
-    if (name === null && forms.readsNames(from) && isRepeated) return
-    forms.learn(from, name !== null)
+    if (!forms.acceptHello(from, hello, known.get(from)?.incarnation)) return
     const chosen = to === 'us' || below(random, Math.max(1, known.liveCount)) < responsesWanted
     if (this.#isStranger(from)) {
       // The selected members inform the others.

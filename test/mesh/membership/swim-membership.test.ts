@@ -107,6 +107,23 @@ test('who answers from the address that he claims is a member, and is told all o
   expect(JSON.stringify(updates)).toContain('10.0.0.2:1')
 })
 
+test.for([
+  ['keeps its name', ['b', null], 'b'],
+  ['can run 0.1.0, which has no names', [null], '10.0.0.2:1'],
+] as const)("a new node at a former member's address %s", ([, sentNames, listedName], context) => {
+  vi.useFakeTimers()
+  context.onTestFinished(() => void vi.useRealTimers())
+  const { membership, join, answerOf } = lone(context)
+  const [address, id] = ['10.0.0.2:1', '00000000000000cc']
+  join(address)
+  membership.onSwim(address, update(address, goodbye))
+  // The address proof expires.
+  vi.advanceTimersByTime(15_000)
+  for (const name of sentNames) membership.onHello(address, { ...theirHello, id, name, incarnation: 20 }, 'us')
+  membership.onSwim(address, answerOf(address))
+  expect(membership.find(address)).toMatchObject({ id, name: listedName, state: 'alive' })
+})
+
 test('a guessed answer and one for another address prove nothing', (context) => {
   const { membership, answerOf } = lone(context)
   for (const address of ['10.0.0.2:1', '10.0.0.3:1']) membership.onHello(address, theirHello, 'us')
