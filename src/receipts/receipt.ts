@@ -31,7 +31,7 @@ const anyQuestion = z.union([peerQuestion, receiptQuestion])
 
 interface ReceiptDeps {
   readonly catalog: Catalog
-  readonly census: Pick<ClientCensus, 'beforeStart'> | undefined
+  readonly census: Pick<ClientCensus, 'beforeStart' | 'listCrashed'> | undefined
   readonly clients: ConnectedClients
   readonly flagTimes: FlagTimes
 }
@@ -59,6 +59,7 @@ export async function receiptHere(
     staysOnInDefault ? listWithoutEnvironment({ catalog, clients }, scope.namespace) : [],
   ])
   const counts = countClients(listed, sinceMs, isOnIn)
+  const crashed = census?.listCrashed(scope, wallMs) ?? []
   const namedLost = nameFirst(lost.map(({ client }) => client))
   return {
     hasVersion: isReached,
@@ -68,6 +69,7 @@ export async function receiptHere(
     // A node that has not read its census cannot rule out clients.
     unknown: counts.unknown + Number(clients.hasUnlisted) + (former?.count ?? (census ? 1 : 0)),
     ...(former && former.count > 0 && { former }),
+    ...(crashed.length > 0 && { crashed }),
     ...(lost.length > 0 && {
       lost: { count: lost.length, clients: namedLost, lastCutOffMs: clients.sinceLastCutOff(lost) },
     }),
@@ -133,7 +135,12 @@ export async function answerNode(
 /** Removes the last names of a response that does not fit a datagram. */
 function shortened(receipt: NodeReceipt): NodeReceipt {
   const short = structuredClone(receipt)
-  for (const names of [short.lost?.clients ?? [], short.missing, short.withoutEnvironment?.clients ?? []])
+  for (const names of [
+    short.lost?.clients ?? [],
+    short.missing,
+    short.withoutEnvironment?.clients ?? [],
+    short.crashed ?? [],
+  ])
     while (names.length > 0 && Buffer.byteLength(JSON.stringify(short)) > contentBytesMax) names.pop()
   return short
 }

@@ -26,6 +26,8 @@ export const nodeReceipt = z.object({
   enabled: z.boolean().optional(),
   /** The clients from before the start of the node, which `unknown` includes. */
   former: formerClients.optional(),
+  /** The clients of peers that it saw go down, which `unknown` does not include. */
+  crashed: z.array(formerClients.extend({ id: z.string(), node: z.string() })).optional(),
   confirmed: count,
   confirmedOn: count.optional(),
   expected: count,

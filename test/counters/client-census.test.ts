@@ -18,14 +18,19 @@ function pass(from: ClientCensus, to: ClientCensus, wallMs: number): void {
   for (const { key, value } of from.flush(at(wallMs))) to.take({ key, stamp, seen: stamp, value })
 }
 
-test('a restarted node counts its former clients until they have had time to reconnect or poll', () => {
+test.each([
+  ['shutdown', 35_000],
+  ['crash', 65_000],
+])('after a %s, a restarted node gives its former clients %i ms, or time to poll', (event, waitMs) => {
   const next = processWith(2)
-  pass(processWith(1, [streams(3), ['shop', 'qa', 120_000, 1], ['other', 'qa', 0, 5]]), next, 1)
+  const previous = processWith(1, [streams(3), ['shop', 'qa', 120_000, 1], ['other', 'qa', 0, 5]])
+  if (event === 'shutdown') previous.stop(1)
+  pass(previous, next, 1)
   expect(next.beforeStart(scope, 1)).toBeUndefined()
   const startMs = 86_400_000
   next.flush(at(startMs))
   const countAfter = (ms: number) => next.beforeStart(scope, startMs + ms)?.count
-  expect([0, 34_000, 36_000, 120_000, 141_000].map(countAfter)).toEqual([4, 4, 1, 1, 0])
+  expect([0, waitMs - 1, waitMs, 120_000, 141_000].map(countAfter)).toEqual([4, 4, 1, 1, 0])
   expect(next.beforeStart({ ...scope, environment: 'qa' }, startMs)?.count).toBe(1)
 })
 
@@ -48,6 +53,18 @@ test('peers count the clients that a node had before it closed its streams, unle
   expect(peer.ofStopped(scope, 2_000, [])).toEqual([{ node: 'node-a', count: 3, forMs: 34_000, traces: [] }])
   expect(peer.ofStopped(scope, 2_000, ['aaaaaaaa12345678'])).toEqual([])
   expect(peer.ofStopped(scope, 36_000, [])).toEqual([])
+})
+
+test("peers count a crashed node's clients until their streams have timed out, or the node is back", () => {
+  const id = 'aaaaaaaa12345678'
+  const peer = new ClientCensus('bbbbbbbb00000001', 'node-b')
+  pass(processWith(1, [streams(3)]), peer, 1)
+  expect(peer.listCrashed(scope, 2)).toEqual([])
+  peer.onMember({ type: 'down', id }, 100_000)
+  expect(peer.listCrashed(scope, 160_000)).toEqual([{ id, node: 'node-a', count: 3, forMs: 5_000 }])
+  expect(peer.listCrashed(scope, 165_000)).toEqual([])
+  peer.onMember({ type: 'up', id }, 110_000)
+  expect(peer.listCrashed(scope, 110_000)).toEqual([])
 })
 
 test('a node publishes more clients, but neither a few less nor none', () => {

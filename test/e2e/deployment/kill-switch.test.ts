@@ -37,7 +37,8 @@ test('off --wait matches what applications get after each ordinary event', { tim
     const out = expect.stringMatching(`off on ${length} of ${length} nodes.*\\noff in 3 of 3 connected`)
     for (const endpoint of [proxy, ...mesh.nodes]) {
       await turnOn()
-      const result = await turnOff(endpoint, '--wait', '--timeout', '1m')
+      // A crashed node's clients count for 65 seconds.
+      const result = await turnOff(endpoint, '--wait', '--timeout', '90s')
       expect(result).toMatchObject({ code: 0, out, err: expect.not.stringContaining('may be overwritten') })
       expect(await readValues()).toEqual([false])
     }

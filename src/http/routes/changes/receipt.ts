@@ -110,12 +110,22 @@ export function receiptRoute(
         key,
         namespace,
         version,
-        ...summaryOf(all, stopped, permissions),
+        ...summaryOf(all, [...stopped, ...findReplaced(all, memberIds)], permissions),
         ...(sinceRestoreMs < returnStepMs && { reconnectingForMs: Math.ceil(returnStepMs - sinceRestoreMs) }),
         switch: switchOf(catalog, question, all, permissions.authors),
       }
     },
   })
+}
+
+/**
+ * Returns the clients of crashed nodes that were replaced or removed. Any node's report counts, because a replacement
+ * never saw its predecessor go down.
+ */
+function findReplaced(all: readonly Asked[], memberIds: readonly string[]) {
+  const reports = all.flatMap(([, response]) => response?.crashed ?? []).filter(({ id }) => !memberIds.includes(id))
+  const longestWaits = new Map(reports.sort((a, b) => a.forMs - b.forMs).map(({ id, ...former }) => [id, former]))
+  return [...longestWaits.values()]
 }
 
 /** Other environments inherit from `default`, so it stands for all clients, unless the caller may not see them. */
