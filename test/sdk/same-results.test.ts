@@ -121,6 +121,9 @@ test('private and plain clients answer random flags and contexts as the server d
         client: await connect({ urls: [bed.url], environment, private: isPrivate, fetch: byOneClock }),
       })
   let compared = 0
+  // If a write ends an experiment, saving its results changes the root again, but no flag.
+  const roots = new Set<string>()
+  bed.catalog.onRegisters(() => void roots.add(bed.catalog.root()))
   const drawnProperties = new Set<string>()
   const contextsArbitrary = fc.array(context.map(carried), { minLength: 3, maxLength: 5 })
   await fc.assert(
@@ -128,8 +131,9 @@ test('private and plain clients answer random flags and contexts as the server d
       // The node and the clients use the same clock. Some schedules are in progress, and random rollouts depend on the
       // time.
       vi.setSystemTime(nowMs)
-      const root = await replaceAll(bed, drawn)
-      await until(() => clients.every(({ client }) => client.status.root === root))
+      roots.clear()
+      roots.add(await replaceAll(bed, drawn))
+      await until(() => clients.every(({ client }) => roots.has(client.status.root ?? '')))
       for (const { environment, client } of clients) compared += await compare(bed, environment, client, contexts)
       for (const flag of drawn.flags) for (const property of Object.keys(flag)) drawnProperties.add(property)
     }),
