@@ -14,6 +14,11 @@ export const correctedInputs: readonly CorrectedInput[] = [
     reason: 'The final percentage became a rule for everyone, so later changes to the default rule had no effect.',
   })),
   {
+    input: '{"key":"nothing","variations":{"a":1}}',
+    field: 'type was "boolean" and is "number"',
+    reason: 'A flag without a type was a boolean whatever its values, so the dashboard could not edit them.',
+  },
+  {
     input: 'stale --json',
     field: /(finished|flags)\.\d+\.removable was true/,
     reason: 'Flags were offered for deletion before their usage had been observed.',
