@@ -65,7 +65,8 @@ test('changes of single flags overtake an import on a slow link', async () => {
   await ask(author, 'POST', '/flags', { ...old[0], key: 'other' })
   await convergence([author, peer])
   mesh.network.throttle(first, 1_000)
-  expect((await ask(author, 'POST', '/import', { flags: fresh }))?.status).toBe(200)
+  // Waiting for the peer could outlast the transfer, and leave nothing to overtake.
+  expect((await ask(author, 'POST', '/import?ack=none', { flags: fresh }))?.status).toBe(200)
   const startedMs = performance.now()
   for (const key of ['f7', 'other']) {
     await ask(author, 'PATCH', `/flags/${key}`, { enabled: false })
