@@ -76,6 +76,7 @@ export const ifNoneMatch = z.object({
 export const missing = { 404: 'The key does not exist' } as const
 export const exists = { 409: 'The key exists' } as const
 export const stale = { 412: 'The current version does not match If-Match or If-None-Match' } as const
+export const unknownEnvironment = { 422: 'The environment does not exist' } as const
 export const invalid = { 422: 'The definition is invalid. `errors` lists the reasons' } as const
 
 export const eventStream = { type: 'text/event-stream', description: 'Server-sent events, with a comment every 15 s' }
