@@ -38,3 +38,9 @@ export function keepOthersOff(before: FlagDefinition, after: FlagDefinition, cur
     return leftOthersOff ? withSettingsIn(restored, name, { fallthrough }) : restored
   }, before)
 }
+
+/** True if a rule or target gives someone a variation other than `off`. */
+export function selectsUsers({ rules = [], overrides = {} }: Targeting, off: { readonly variation: string }): boolean {
+  const targeted = Object.values(overrides).flatMap(Object.values)
+  return rules.some(({ serve }) => !sameJson(serve, off)) || targeted.some((variation) => variation !== off.variation)
+}

@@ -40,6 +40,7 @@ export const dataTexts = {
     differs: 'Compared with the shared segment:',
     same: 'It is the same as the shared segment.',
     existsOnly: (environment: string) => `There is no shared segment, so this one applies only in ${environment}.`,
+    noChanges: 'Make a change to see who it affects.',
     saveFirst: 'Save or cancel your changes first.',
     promote: 'Promote',
     promoteHeading: (key: string, from: string) => `Promote ${key} from ${from}`,

@@ -71,7 +71,8 @@ test.each([
 
 test.each([
   ['rule, schedule', [true, false]],
-  ['schedule, rule', [true, false]],
+  ['schedule, narrow', [true, false]],
+  ['schedule, early', [true, true]],
   ['schedule, exclusion', [false, true]],
   ['rule, schedule, schedule', [true, false]],
 ])('a launch reaches the intended users at the last date after: %s', async (steps, expected) => {
@@ -92,14 +93,16 @@ test.each([
       await page.getByLabel('In segment').fill('beta')
       await page.keyboard.press('Tab')
       if (step === 'exclusion') await page.getByLabel('Serve').first().selectOption('off')
-      await press(page, /^Save to production/)
+      if (step === 'narrow') await press(page, 'Launch only to these users')
+      if (step === 'early') await press(page, 'These users now')
+      await press(page, /^Save .*production/)
     }
     await expect.poll(readVersion).not.toBe(version)
     await page.getByRole('button', { name: 'Discard' }).waitFor({ state: 'detached' })
   }
   await production.refresh()
   await expect.poll(() => evaluateAt(key, atMs + 10_000, [tester, customer])).toEqual(expected)
-  expect(evaluateAt(key, atMs - 10_000, [tester, customer])).toEqual([false, false])
+  expect(evaluateAt(key, atMs - 10_000, [tester, customer])).toEqual([steps.endsWith('early'), false])
 })
 
 test('a rule for a segment reaches its members, whatever the user has left blank', async () => {
@@ -225,4 +228,16 @@ test('a launch can be scheduled after a switch-off, but not after the kill switc
   await page.getByText('A schedule cannot override the kill switch').waitFor()
   expect(await page.getByRole('button', { name: /^Schedule$/ }).isDisabled()).toBe(true)
   await expectServed('retry', false, false)
+})
+
+test('one click saves a segment while its list of users still has the focus', async () => {
+  await mesh.call(0, 'POST', '/segments', { key: 'pilots', included: ['tester'] })
+  await mesh.call(0, 'POST', '/flags', { key: 'pilot', environments: { production: only({ segment: 'pilots' }) } })
+  const page = await logIn('/ui/segments/pilots?env=production')
+  await page.getByLabel('Included users').fill('tester, customer')
+  await page.getByRole('button', { name: 'Save segment' }).hover()
+  await page.mouse.down()
+  await page.getByText('User customer gains the feature').waitFor()
+  await page.mouse.up()
+  await expectServed('pilot', true, true)
 })

@@ -30,6 +30,7 @@ import { showWritten } from '../../state/undo.ts'
 import { texts } from '../../texts.ts'
 import { forkVariations, listEditedVariations } from './fork-variations.ts'
 import { MergeDialog } from './merge-dialog.tsx'
+import { findLaunchChoices, LaunchChoice } from './schedule/launch-choice.tsx'
 
 const t = texts.save
 
@@ -55,10 +56,11 @@ function Bar({ draft }: { readonly draft: Draft }) {
   // The verdict on a correction arrives later. Until then, the node validates the save.
   const isRejected = verdict.value?.problem !== undefined && verdict.value.draft === draft
   const affected = environmentsAffected(base, mine, environments.value, clusterNow())
+  const choices = findLaunchChoices(draft, environment.value)
   const touchesProduction = affected.some(isProduction)
   const needsMerge = problem instanceof Problem && problem.status === 412
   async function save(): Promise<void> {
-    if (isFlipping) return
+    if (isFlipping || choices) return
     setSaving(true)
     setProblem(undefined)
     try {
@@ -80,6 +82,7 @@ function Bar({ draft }: { readonly draft: Draft }) {
       }}
     >
       {affected.length > 0 && <PatchPreview patches={listPatches(draft)} isBrief />}
+      {choices && <LaunchChoice {...choices} />}
       <SharedNotice draft={draft} affected={affected} />
       {isOpen && <Review draft={draft} />}
       {problem && !needsMerge && <ErrorMessage problem={problem} />}
@@ -100,7 +103,7 @@ function Bar({ draft }: { readonly draft: Draft }) {
         type="submit"
         aria-keyshortcuts="Control+S"
         class={touchesProduction ? 'btn prod' : 'btn primary'}
-        disabled={isSaving || isFlipping || isRejected}
+        disabled={isSaving || isFlipping || isRejected || choices !== undefined}
       >
         {needsApproval(base, mine) && <Icon name="lock" size={14} />}
         {needsApproval(base, mine) ? texts.proposals.propose : saveLabel(draft, affected)} <kbd>Ctrl S</kbd>

@@ -228,7 +228,15 @@ function SegmentForm({ edit, isNew, isChanged, isProposed, onChange, onDone, chi
           <DifferenceList differences={theirs} />
         </div>
       )}
-      {base && isChanged && may('write') && <ImpactPreview method="PUT" path={path} query={query} body={mine} />}
+      {base && may('write') && (
+        <div class="segment-impact">
+          {isChanged ? (
+            <ImpactPreview method="PUT" path={path} query={query} body={mine} />
+          ) : (
+            <p class="quiet">{t.noChanges}</p>
+          )}
+        </div>
+      )}
       {problem && <ErrorMessage problem={problem} />}
       {may('write') && (
         <>
