@@ -18,7 +18,7 @@ export function SplitFields({ flag, weights, onChange }: SplitFieldsProps) {
     onChange(balanced.map((one, i) => (i === index ? { ...one, weight } : one)))
   }
   return (
-    <fieldset class="fields experiment-split">
+    <fieldset class="metric experiment-split">
       <legend>{t.split(environment.value)}</legend>
       {weights.map(({ variation, weight }, index) => (
         <div class="field">

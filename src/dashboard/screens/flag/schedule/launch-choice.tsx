@@ -33,7 +33,7 @@ export function findLaunchChoices({ base, mine }: Draft, environment: string): C
     const reachesEveryone = enabled && weights.length === 1 && weights[0]?.variation !== off.variation
     if (!reachesEveryone || servedIn(mine, environment, clusterNow()).enabled) return undefined
     if (selectsUsers(saved.targeting, off) || !selectsUsers(targeting, off)) return undefined
-    const narrowed = withSettingsIn(mine, environment, { fallthrough: off })
+    const narrowed = withSettingsIn(mine, environment, { fallthrough: off }) as Flag
     const switchSchedule = later.length > 0 ? later : undefined
     const turnedOn = withSettingsIn(narrowed, environment, { enabled: true, switchSchedule })
     return { at: launch.at, narrowed, early: scheduleChange(turnedOn, environment, { at: launch.at, weights }) as Flag }
