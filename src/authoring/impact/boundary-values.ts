@@ -143,11 +143,11 @@ function* suggestTexts(comparisons: readonly Comparison[]): Generator<string> {
 function guessMatches(pattern: Json): readonly string[] {
   const classes: Readonly<Record<string, string>> = { d: '1', w: 'a', s: ' ', b: '' }
   return String(pattern)
-    .replace(/\(\?[a-z]+\)/g, '')
-    .replace(/\[\^[^\]]*\]/g, 'x')
-    .replace(/\[(\\?.)[^[\]]*\]/g, '$1')
-    .replace(/(\\?.)\{(\d\d?)[,\d]*\}/g, (_, item: string, count: string) => item.repeat(Number(count)))
-    .replace(/\((?:\?:)?([^()|]*)(?:\|[^()]*)?\)/g, '$1')
+    .replace(/\(\?[a-z]{1,8}\)/g, '')
+    .replace(/\[\^[^\]]{0,200}\]/g, 'x')
+    .replace(/\[(\\?.)[^[\]]{0,200}\]/g, '$1')
+    .replace(/(\\?.)\{(\d\d?)[,\d]{0,8}\}/g, (_, item: string, count: string) => item.repeat(Number(count)))
+    .replace(/\((?:\?:)?([^()|]{0,200})(?:\|[^()]{0,1000})?\)/g, '$1')
     .replace(/\\(.)|[$^*+?]/g, (_, escaped = '') => classes[escaped] ?? escaped)
     .split('|')
 }

@@ -54,7 +54,7 @@ export function CompanyStatusCards() {
 
 /** The node describes a step with its time in UTC. */
 function localizeTime(text: string): string {
-  return text.replace(/(\d{4}-\d\d-\d\d) ([\d:.]+) UTC/, (_, day, time) => exactTime(`${day}T${time}Z`))
+  return text.replace(/(\d{4}-\d\d-\d\d) ([\d:.]{5,12}) UTC/, (_, day, time) => exactTime(`${day}T${time}Z`))
 }
 
 function itemOf({ id, changes, environments, author, reason }: Proposal): Item {

@@ -22,7 +22,7 @@ export function findMissingAttributes(
 function listUnread({ kind, op, subject, actual, expected }: Step): readonly string[] {
   // An expression's step does not say what it read. Names with `$` come from the server.
   if (op === 'jsonLogic')
-    return [...JSON.stringify(expected ?? null).matchAll(/"var":\[?"([^"$]+)"/g)].map(([, name = '']) => name)
+    return [...JSON.stringify(expected ?? null).matchAll(/"var":\[?"([^"$]{1,256})"/g)].map(([, name = '']) => name)
   // A split by several attributes names them as `a or b`.
   return readingKinds.includes(kind) && actual === undefined && subject ? subject.split(' or ') : []
 }
