@@ -12,6 +12,7 @@ const programs = new Map([
   ['half-load', 'bench/half-load.ts'],
   ['stalls', 'bench/stalls.ts'],
   ['peers', 'bench/peers.ts'],
+  ['visitors', 'bench/visitors.ts'],
   ['writes', 'bench/writes.ts'],
   ['write-queue', 'bench/write-queue.ts'],
   ['turns', 'bench/turns.ts'],
@@ -35,10 +36,11 @@ const programs = new Map([
   ['chaos', 'scripts/chaos/main.ts'],
   ['degraded', 'scripts/chaos/degraded/main.ts'],
 ])
-/** Benchmarks that need root, other programs or much memory, and therefore run only by name. */
+/** Benchmarks that need root, other programs, or much time or memory, and therefore run only by name. */
 const demanding = [
   'stalls',
   'peers',
+  'visitors',
   'write-queue',
   'turns',
   'small',

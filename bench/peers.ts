@@ -3,6 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
+import { z } from 'zod'
 import { freeTcpPort } from '../scripts/cluster/free-ports.ts'
 import { until } from '../test/support/cluster/until.ts'
 import { flagd } from './peers/flagd.ts'
@@ -20,7 +21,7 @@ import { generator, onCore, type Question } from './support/wrk.ts'
  * Compares a node with other feature-flag servers on the PATH: the flags of the generated company and the same users,
  * each server alone on one core, in turn. The node checks keys. Servers that send fixed bytes show the limit of the
  * network. Prints how the work of each server differs. `node bench/peers.ts [single bulk5 bulk350] [--rounds 3]
- * [--seconds 3] [--connections 64] [--version-of unleash-edge=20.1.0]`
+ * [--seconds 3] [--connections 64] [--traffic service|browser|generator] [--version-of unleash-edge=20.1.0]`
  */
 
 /** Milliseconds for one response from which a server gets few connections. */
@@ -39,9 +40,11 @@ const { values, positionals } = parseArgs({
     rounds: { type: 'string', default: '3' },
     seconds: { type: 'string', default: '3' },
     connections: { type: 'string', default: '64' },
+    traffic: { type: 'string', default: 'service' },
     'version-of': { type: 'string', multiple: true, default: [] },
   },
 })
+const traffic = z.enum(['service', 'browser', 'generator']).parse(values.traffic)
 const pace = {
   rounds: Number(values.rounds),
   seconds: Number(values.seconds),
@@ -79,7 +82,7 @@ for (const route of routes) {
   console.table(rows)
 }
 if (routes.length === Object.keys(answered).length) {
-  publish('peers', { ...pace, generator, peers: about, routes: results })
+  publish('peers', { ...pace, generator, traffic, peers: about, routes: results })
 }
 console.log(
   `medians of ${pace.rounds} rounds of ${pace.seconds} s in turn, ${pace.connections} connections, ${machine()}`,
@@ -89,7 +92,7 @@ process.exit()
 /** Measures servers with fixed bytes, this node and the others. */
 async function compare(route: Asked): Promise<readonly Summary[]> {
   const headers = { 'x-api-key': await node.makeKey(route === 'bulk5' ? 'five' : 'shop') }
-  const question = { ...ofrep.question(route), headers }
+  const question = { ...ofrep.question(route), headers, traffic }
   const ours = { ...ofrep, name: 'a node', origin: node.url, pid: node.pid, question }
   await tellBare(bare, ours, question)
   const bytes = Buffer.from(JSON.stringify(await responseOf(ours, 0)))
@@ -119,7 +122,7 @@ async function start(peer: Peer, route: Asked): Promise<Started> {
     name: peer.command,
     origin,
     pid: child.pid as number,
-    question: peer.question(route),
+    question: { ...peer.question(route), traffic },
     child,
   }
   await until(`${peer.command} answers`, () => responseOf(started, 0).catch(() => null), 60_000)

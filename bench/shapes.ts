@@ -2,13 +2,14 @@ import { parseArgs } from 'node:util'
 import { checkOut } from '../test/support/check-out.ts'
 import { prepareProfiles, profile } from './shapes/profile.ts'
 import { isBare, type Running, startServer } from './shapes/servers.ts'
-import { type Request, type Server, type Shape, shapes } from './shapes/shapes.ts'
+import { type Server, type Shape, shapes } from './shapes/shapes.ts'
 import { StreamReaders } from './shapes/stream-readers.ts'
-import { users } from './support/company.ts'
+import { pickUser, users } from './support/company.ts'
 import type { CompanyNode } from './support/company-node.ts'
 import { cpuUsOf, threadUsOf } from './support/process-stats.ts'
 import { keep, machine, medians, percentile, tenth } from './support/report.ts'
-import { RequestSender } from './support/send-requests.ts'
+import { encodeRequest, type Request, RequestSender } from './support/send-requests.ts'
+import { createHeaders, distinctRequests } from './support/traffic.ts'
 
 /**
  * Measures the processor time per request for the shapes of requests that production sends, with the flags of the
@@ -135,20 +136,25 @@ async function loadOf(shape: Shape, server: Running): Promise<{ sender: Pick<Req
     // A turn of reconnections must be long enough to contain its share of full garbage collections.
     return { sender: await readers.open(streamsCount), unit: streamsCount * (request === 'reconnection' ? 5 : 1) }
   }
-  const requests = (await requestsOf(shape, users.map(request), server)).map(bytesOf)
-  return { sender: new RequestSender({ origin: server.url, requests, status, reconnects }), unit: 1 }
+  const drafts = Array.from({ length: distinctRequests }, (_, index) => request(pickUser(index), index))
+  const requests = (await addHeaders(shape, drafts, server)).map(encodeRequest)
+  const next = (index: number) => requests[index % requests.length] as Buffer
+  return { sender: new RequestSender({ origin: server.url, next, status, reconnects }), unit: 1 }
 }
 
-/** Returns the requests of all users with a key. Gives a bare server its response. */
-async function requestsOf(
-  { namespace = 'shop', key, status }: Shape,
-  ofUsers: readonly Request[],
+/** Adds the traffic's headers and a key to each request. Also gives a bare server its response. */
+async function addHeaders(
+  { namespace = 'shop', traffic = 'service', keys = 1, key, status }: Shape,
+  drafts: readonly Request[],
   own: Running,
 ): Promise<Request[]> {
   const node = own.makeKey ? own : await serverOf()
-  const common = { 'user-agent': 'node', 'content-type': 'application/json' }
-  const secret = { 'x-api-key': String(await node.makeKey?.(namespace, key)) }
-  const requests = ofUsers.map((one) => ({ ...one, headers: { ...common, ...secret, ...one.headers } }))
+  const secrets = await Array.fromAsync({ length: keys }, () => node.makeKey?.(namespace, key))
+  const requests = drafts.map((draft, index) => {
+    const scripted = { 'content-type': 'application/json', 'x-api-key': String(secrets[index % keys]) }
+    const headers = { ...createHeaders(traffic, index), ...(draft.method !== 'OPTIONS' && scripted), ...draft.headers }
+    return { ...draft, headers }
+  })
   const ask = ({ path, headers, body }: Request) =>
     fetch(node.url + path, { method: 'POST', headers, body: JSON.stringify(body) })
   const first = requests[0] as Request
@@ -161,11 +167,4 @@ async function requestsOf(
     polls.push({ ...one, headers: { ...one.headers, 'if-none-match': String(response.headers.get('etag')) } })
   }
   return polls
-}
-
-function bytesOf({ method, path, headers, body }: Request): Buffer {
-  const json = JSON.stringify(body) ?? ''
-  const all = { host: 'flags.example', accept: '*/*', ...headers, ...(body && { 'content-length': json.length }) }
-  const lines = Object.entries(all).map(([name, value]) => `${name}: ${value}\r\n`)
-  return Buffer.from(`${method ?? 'POST'} ${path} HTTP/1.1\r\n${lines.join('')}\r\n${json}`)
 }

@@ -56,7 +56,8 @@ async function startBare(...args: string[]): Promise<Running> {
 /** One import gives all flags the same version, which would compress better than real flags. */
 async function startEdited(root: string | undefined, args: readonly string[] = []): Promise<Running> {
   const node = await startCompanyNode({ root, args })
-  for (const { key } of flags) await send(node, 'PATCH', `/flags/${key}?namespace=tested`, { owner: 'growth' })
+  for (const namespace of ['shop', 'tested'])
+    for (const { key } of flags) await send(node, 'PATCH', `/flags/${key}?namespace=${namespace}`, { owner: 'growth' })
   return node
 }
 

@@ -1,5 +1,7 @@
 import { flags, oneFlag, type User } from '../support/company.ts'
 import type { Namespace } from '../support/company-node.ts'
+import type { Request } from '../support/send-requests.ts'
+import type { Traffic } from '../support/traffic.ts'
 
 /** The servers of the benchmark. */
 export type Server =
@@ -16,14 +18,6 @@ export type Server =
   | 'https'
   | 'httpThreads'
 
-/** One request of a shape. */
-export interface Request {
-  readonly method?: 'GET'
-  readonly path: string
-  readonly headers?: Readonly<Record<string, string>>
-  readonly body?: object
-}
-
 /** A kind of request that production sends. */
 export interface Shape {
   readonly label: string
@@ -31,12 +25,16 @@ export interface Shape {
   readonly server?: Server
   /** Default: `shop`. */
   readonly namespace?: Namespace
+  /** Default: `service`. */
+  readonly traffic?: Traffic
+  /** The number of API keys that take turns. Default: 1. */
+  readonly keys?: number
   /** The properties of the key, apart from those of a service in production. */
   readonly key?: object
   /** Returns the request of a user. The other shapes are events of streams, which their clients may confirm. */
   readonly request: ((user: User, index: number) => Request) | 'event' | 'confirmation' | 'reconnection'
   /** Default: 200. For 304, each request has the entity tag of an earlier response. */
-  readonly status?: 304 | 404
+  readonly status?: 204 | 304 | 404
   readonly reconnects?: true
   /** The maximum processor time, as a multiple of that of another shape. A reference has no maximum. */
   readonly goal?: readonly [times: number | undefined, of: string]
@@ -54,9 +52,7 @@ const prefix = flags
   .map(({ key }) => key.replace(/(?<=-\d)\d*$/, ''))
   .find((start) => flags.filter(({ key }) => key.startsWith(start)).length === 11)
 
-const browser = { namespace: 'tested', key: { browser: true } } as const
-const ofPage = { origin: 'https://shop.example' }
-const compressed = { ...ofPage, 'accept-encoding': 'gzip, deflate, br, zstd' }
+const browser = { namespace: 'tested', traffic: 'browser', key: { browser: true } } as const
 const gzip = { 'accept-encoding': 'gzip' }
 
 function byGet({ targetingKey: user_id, orders, ...texts }: User): Request {
@@ -68,10 +64,18 @@ function byPost(context: User): Request {
   return { path: '/evaluate', body: { flagKey: oneFlag.key, context } }
 }
 
-function fromProxy(user: User, i: number): Request {
-  const id = (i * 2_654_435_761).toString(16).padStart(32, '0')
-  const headers = { 'x-forwarded-for': `10.1.${i % 4}.${i % 50}`, 'x-forwarded-proto': 'https', 'x-request-id': id }
-  return { ...one(user), headers }
+/** Leaves out a different subset of the attributes each time. */
+function withOtherAttributes({ targetingKey, ...attributes }: User, index: number): Request {
+  const kept = Object.entries(attributes).filter((_, bit) => index & (1 << bit))
+  return { path: `${ofrep}/${oneFlag.key}`, body: { context: { targetingKey, ...Object.fromEntries(kept) } } }
+}
+
+function preflight(): Request {
+  const headers = {
+    'access-control-request-method': 'POST',
+    'access-control-request-headers': 'content-type,x-api-key',
+  }
+  return { method: 'OPTIONS', path: ofrep, headers }
 }
 
 function fromUnleash({ targetingKey: userId, ...properties }: User): Request {
@@ -87,9 +91,10 @@ function fromLaunchDarkly({ targetingKey: key, ...attributes }: User): Request {
 
 const closing = { request: to(`${ofrep}/${oneFlag.key}`, { connection: 'close' }), reconnects: true } as const
 const oneTested = { namespace: 'tested', request: one } as const
-const polling = { ...browser, request: to(ofrep, ofPage), status: 304 } as const
+const polling = { ...browser, request: all, status: 304 } as const
 const confirming = { namespace: 'five', request: 'confirmation' } as const
-const page = { ...browser, request: to(ofrep, ofPage) } as const
+const page = { ...browser, request: to(ofrep, { 'accept-encoding': 'identity' }) } as const
+const five = { namespace: 'five', request: all } as const
 
 /** Numbers of flags with a plain percentage. Each has a namespace at the server `sizes`. */
 export const plainSizes = [5, 350, 1_000, 1_001, 10_000] as const
@@ -115,7 +120,31 @@ export const shapes: Readonly<Record<string, Shape>> = {
   workers: { label: 'One flag, two workers', server: 'workers', request: one, goal: [1.2, 'one'] },
   get: { label: '`GET /flags/:key/evaluate`', request: byGet, goal: [1.5, 'one'] },
   post: { label: '`POST /evaluate`', request: byPost, goal: [1.5, 'one'] },
-  proxy: { label: 'Behind a load balancer that adds request ids', request: fromProxy, goal: [1.5, 'one'] },
+  generator: { label: 'One flag for a load generator', traffic: 'generator', request: one },
+  proxy: { label: 'The same for a service', request: one, goal: [1.2, 'generator'] },
+  mixed: {
+    label: '30 kinds of services, with 100 keys and 64 context shapes',
+    traffic: 'mixed',
+    keys: 100,
+    request: withOtherAttributes,
+    goal: [1.5, 'one'],
+  },
+  shuffled: {
+    label: 'A new header order in every request',
+    traffic: 'shuffled',
+    request: one,
+    goal: [undefined, 'one'],
+  },
+  fiveGenerator: { label: '5 flags for a load generator', ...five, traffic: 'generator' },
+  five: { label: '5 flags', ...five, goal: [1.2, 'fiveGenerator'] },
+  fiveBrowser: { label: '5 flags for a browser', ...browser, ...five, goal: [1.35, 'fiveGenerator'] },
+  preflight: {
+    label: "A browser's CORS preflight",
+    ...browser,
+    request: preflight,
+    status: 204,
+    goal: [1, 'fiveBrowser'],
+  },
   experiment: { label: 'A flag with an experiment', ...oneTested, goal: [1.5, 'one'] },
   experimentWorkers: { label: 'The same, two workers', ...oneTested, server: 'workers', goal: [1.2, 'experiment'] },
   prefix: { label: '11 flags by `?prefix=`', request: to(`${ofrep}?prefix=${prefix}`), goal: [2.5, 'one'] },
@@ -158,17 +187,26 @@ export const shapes: Readonly<Record<string, Shape>> = {
     goal: [undefined, 'bareAll'],
   },
   all: { label: '350 flags', request: all, goal: [2.5, 'bareAll'] },
+  allGenerator: { label: '350 flags for a load generator', traffic: 'generator', request: all },
+  allService: { label: 'The same for a service', request: all, goal: [1.2, 'allGenerator'] },
+  allBrowser: {
+    label: '350 flags for a browser, with zstd',
+    ...browser,
+    namespace: 'shop',
+    request: all,
+    goal: [1.8, 'allGenerator'],
+  },
   allWorkers: { label: '350 flags, two workers', server: 'workers', request: all, goal: [1.2, 'all'] },
   allIsolated: { label: '350 flags, a node without peers', server: 'isolated', request: all, goal: [1.2, 'all'] },
-  page: { label: '350 flags for a browser, five with an experiment', ...page, goal: [1.3, 'all'] },
+  page: { label: '350 flags for a browser, five with an experiment, uncompressed', ...page, goal: [1.3, 'all'] },
   pageWorkers: { label: 'The same, two workers', ...page, server: 'workers', goal: [1.4, 'all'] },
   compressed: {
     label: 'The same, one worker, with zstd',
     ...browser,
-    request: to(ofrep, compressed),
-    goal: [1.3, 'all'],
+    request: all,
+    goal: [1.8, 'all'],
   },
-  gzip: { label: 'The same with gzip', ...browser, request: to(ofrep, gzip), goal: [1.3, 'all'] },
+  gzip: { label: 'The same with gzip', ...browser, request: to(ofrep, gzip), goal: [1.8, 'all'] },
   poll: { label: 'A browser polls without a change', ...polling },
   pollWorkers: { label: 'The same, two workers', ...polling, server: 'workers', goal: [1.2, 'poll'] },
   event: { label: 'A change, for each of 1,000 streams', server: 'streams', request: 'event' },

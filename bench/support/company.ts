@@ -96,3 +96,8 @@ export const users = Array.from({ length: 1_000 }, (_, i) => ({
 }))
 
 export type User = (typeof users)[number]
+
+/** Returns the user of request number `index`. */
+export function pickUser(index: number): User {
+  return users[index % users.length] as User
+}

@@ -1,10 +1,25 @@
 import { connect, type Socket } from 'node:net'
 import { connect as connectTls } from 'node:tls'
 
-/** Requests as bytes, which a load generator sends in turn. */
+export interface Request {
+  /** Default: POST. */
+  readonly method?: 'GET' | 'POST' | 'OPTIONS'
+  readonly path: string
+  readonly headers?: Readonly<Record<string, string>>
+  readonly body?: object | string
+}
+
+export function encodeRequest({ method, path, headers, body }: Request): Buffer {
+  const json = typeof body === 'object' ? JSON.stringify(body) : (body ?? '')
+  const all = { host: 'flags.example', ...headers, ...(body && { 'content-length': json.length }) }
+  const lines = Object.entries(all).map(([name, value]) => `${name}: ${value}\r\n`)
+  return Buffer.from(`${method ?? 'POST'} ${path} HTTP/1.1\r\n${lines.join('')}\r\n${json}`)
+}
+
 export interface Requests {
   readonly origin: string
-  readonly requests: readonly Buffer[]
+  /** Returns the bytes of request number `index`. */
+  readonly next: (index: number) => Buffer
   /** The status of every response. */
   readonly status: number
   /** True to open a connection for each request. */
@@ -28,14 +43,14 @@ export class RequestSender {
 
   /** Resolves to the mean bytes of the bodies. Rejects if a response has another status. */
   async send(count: number): Promise<number> {
-    const { requests, reconnects } = this.#load
+    const { next, reconnects } = this.#load
     const end = this.#sent + count
     let bytes = 0
     const sendInTurn = async (index: number) => {
       while (this.#sent < end) {
         this.#waiting[index] = Promise.withResolvers()
         this.#sockets[index] ??= this.#open(index)
-        this.#sockets[index].write(requests[this.#sent++ % requests.length] as Buffer)
+        this.#sockets[index].write(next(this.#sent++))
         const length = await this.#waiting[index].promise
         bytes += length
         if (reconnects) this.#close(index)

@@ -4,12 +4,16 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import autocannon from 'autocannon'
+import { encodeRequest } from './send-requests.ts'
+import { createHeaders, distinctRequests, type Traffic } from './traffic.ts'
 
 /** The requests of a load generator. */
 export interface Question {
   readonly method: 'GET' | 'POST'
   /** In addition to the content type. */
   readonly headers?: Readonly<Record<string, string>>
+  /** Default: `generator`. */
+  readonly traffic?: Traffic
   /** Sent in turn, so that consecutive responses differ. */
   readonly requests: readonly { readonly path: string; readonly body?: string }[]
 }
@@ -39,7 +43,7 @@ async function byWrk(origin: string, question: Question, connections: number, se
   const folder = mkdtempSync(join(tmpdir(), 'flags-wrk-'))
   try {
     const script = join(folder, 'question.lua')
-    writeFileSync(script, luaOf(question))
+    writeFileSync(script, createScript(origin, question))
     const [command = 'wrk', ...rest] = [...onCore(1), 'wrk']
     const flags = ['-t1', '--timeout', '10s', `-c${connections}`, `-d${seconds}s`, '-s', script, origin]
     const { stdout } = await promisify(execFile)(command, [...rest, ...flags])
@@ -51,17 +55,20 @@ async function byWrk(origin: string, question: Question, connections: number, se
   }
 }
 
-/** Returns a script for wrk that prepares the requests and prints the result as a line of JSON. */
-function luaOf({ method, headers, requests }: Question): string {
-  const made = requests.map(
-    ({ path, body }) => `{${JSON.stringify(path)}, ${body === undefined ? 'nil' : `[==[${body}]==]`}}`,
-  )
+function listRequests({ method, headers, traffic = 'generator', requests }: Question) {
+  return Array.from({ length: traffic === 'generator' ? requests.length : distinctRequests }, (_, index) => ({
+    method,
+    headers: { ...createHeaders(traffic, index), ...contentType, ...headers },
+    ...(requests[index % requests.length] as Question['requests'][number]),
+  }))
+}
+
+/** Returns a script for wrk that sends the requests in turn, and prints the result as a line of JSON. */
+function createScript(origin: string, question: Question): string {
+  const { host } = new URL(origin)
+  const encoded = listRequests(question).map((one) => encodeRequest({ ...one, headers: { host, ...one.headers } }))
   return `
-local headers = { ${Object.entries({ ...contentType, ...headers }).map(([name, value]) => `["${name}"] = ${JSON.stringify(value)}`)} }
-local made, at = {}, 0
-function init()
-  for i, one in ipairs({ ${made.join(', ')} }) do made[i] = wrk.format("${method}", one[1], headers, one[2]) end
-end
+local made, at = { ${encoded.map((bytes) => JSON.stringify(String(bytes)))} }, 0
 function request()
   at = at % #made + 1
   return made[at]
@@ -74,14 +81,8 @@ end
 `
 }
 
-async function byAutocannon(
-  url: string,
-  { method, headers, requests }: Question,
-  connections: number,
-  seconds: number,
-): Promise<Load> {
-  const asked = requests.map((request) => ({ method, headers: { ...contentType, ...headers }, ...request }))
-  const result = await autocannon({ url, connections, duration: seconds, requests: asked })
+async function byAutocannon(url: string, question: Question, connections: number, seconds: number): Promise<Load> {
+  const result = await autocannon({ url, connections, duration: seconds, requests: listRequests(question) })
   const errors = result.errors + result['4xx'] + result['5xx']
   if (errors > 0) throw new Error(`${errors} requests to ${url} failed`)
   const { p50: p50Ms, p99: p99Ms } = result.latency
