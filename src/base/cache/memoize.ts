@@ -1,3 +1,4 @@
+import { detach } from '../text/detach.ts'
 import { BoundedCache } from './bounded-cache.ts'
 
 /** Caches up to `max` results of `make`, which must be deterministic. */
@@ -10,7 +11,7 @@ export function memoize<T extends NonNullable<unknown> | null>(
     const held = remembered.get(text)
     if (held !== undefined) return held
     const made = make(text)
-    remembered.set(text, made)
+    remembered.set(detach(text), made)
     return made
   }
 }

@@ -4,6 +4,7 @@ import { type AddressInfo, connect } from 'node:net'
 import { buffer } from 'node:stream/consumers'
 import fc from 'fast-check'
 import { expect, onTestFinished, test } from 'vitest'
+import { missesPerLayout } from '../../../src/http/transport/header-parser.ts'
 import { headerBytesMax } from '../../../src/http/transport/limits.ts'
 import { readRequest } from '../../../src/http/transport/read-request.ts'
 import { inputCount } from '../../support/input-count.ts'
@@ -41,15 +42,30 @@ test('a request that node:http rejects or answers differently is left to it', ()
   expect(withHeaders(...Array.from({ length: 1_000 }, (_, i) => `h${i}:`))).toBeUndefined()
 })
 
+function cacheLayout(bytes: Buffer): void {
+  for (let i = 0; i < missesPerLayout; i++) readRequest(bytes)
+}
+
 /** Parts of requests that servers have understood in different ways. */
 const tricks = [
   ...['\r\n', '\n', '\r', ' ', '\t', '\0', ':', ',', '"', '\x0b', '\x7f', 'ä', '#', '%', '{', ';', '0', '+', '-'],
   ...['\r\n ', '\r\n\r\n', 'Content-Length: 2\r\n', 'Content-Length: 0\r\n', 'Transfer-Encoding: chunked\r\n'],
   ...['Connection: close\r\n', 'Upgrade: h2c\r\n', 'Expect: 100-continue\r\n', 'Host: y\r\n', '__proto__: x\r\n'],
-  ...['Cookie: a=b\r\n', 'constructor: x\r\n', 'GET / HTTP/1.1\r\n', 'HTTP/1.0', 'http://y'],
+  ...[
+    'Cookie: a=b\r\n',
+    'constructor: x\r\n',
+    'GET / HTTP/1.1\r\n',
+    'HTTP/1.0',
+    'http://y',
+    '\xa0',
+    '\x85',
+    '\xff',
+    '1: x\r\n',
+  ],
 ]
 
-test('what is read as a whole request means the same to node:http', async () => {
+test('what is read as a whole request means the same to node:http, with and without a cached layout', async () => {
+  cacheLayout(Buffer.from(whole))
   const heard: unknown[] = []
   const server = createServer(async (request, response) => {
     const { method, url, headers } = request
@@ -73,7 +89,11 @@ test('what is read as a whole request means the same to node:http', async () => 
       const bytes = Buffer.from(text, 'latin1')
       const request = readRequest(bytes)
       if (request?.missingBytes !== 0) return
-      read++
+      if (read++ % 10 === 0) {
+        cacheLayout(bytes)
+        expect(readRequest(bytes)).toEqual(request)
+        cacheLayout(Buffer.from(whole))
+      }
       heard.length = 0
       const socket = connect(port, '127.0.0.1')
       socket.write(bytes)
