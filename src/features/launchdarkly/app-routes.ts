@@ -41,12 +41,15 @@ const ends = [
   ['REPORT', '/user'],
 ] as const
 
+export const corsMethods = 'GET, POST, REPORT'
+
 export const launchDarklyAppRoutes: readonly ClientRoute[] = stems.flatMap((stem) =>
   ends.map(([method, end]) =>
     createAppRoute({
       ...clientRoute,
       method,
       url: stem + end,
+      corsMethods,
       contextOf: contextIn,
       formatOf: (ruleset, request) => evaluatedDocument(askedBy(ruleset, request)),
     }),

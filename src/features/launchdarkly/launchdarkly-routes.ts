@@ -3,7 +3,7 @@ import { addClientRoutes } from '../../http/evaluation/client-route.ts'
 import { allowBrowsers, handlePreflights } from '../../http/server/allow-browsers.ts'
 import type { RouteServices } from '../../http/services.ts'
 import type { App } from '../../http/types.ts'
-import { clientRoute, launchDarklyAppRoutes } from './app-routes.ts'
+import { clientRoute, corsMethods, launchDarklyAppRoutes } from './app-routes.ts'
 import { type ClientPaths, clientStreamRoutes, clientTransferRoutes } from './client-routes.ts'
 import { eventRoutes } from './event-routes.ts'
 import { makeSdksRetry } from './retry.ts'
@@ -33,7 +33,7 @@ export async function launchDarklyRoutes(app: App, deps: RouteServices): Promise
       scope.addHttpMethod('REPORT', { hasBody: true })
       await scope.register(async (clients: App) => {
         const origins = deps.settings.corsOrigins ?? ['*']
-        await handlePreflights(clients, origins, ['GET', 'POST', 'REPORT'])
+        await handlePreflights(clients, origins, corsMethods)
         allowBrowsers(clients, origins)
         addClientRoutes(clients, launchDarklyAppRoutes, deps)
         for (const paths of pathsOfClients) clientStreamRoutes(clients, paths, deps)

@@ -45,6 +45,8 @@ export interface ClientRoute<ValidQuery = unknown, ValidBody = unknown> {
   }
   /** True for a route in a scope with `allowBrowsers`. The fast path then adds the same headers. */
   readonly allowsBrowsers?: true
+  /** The methods that its scope passes to `handlePreflights`. */
+  readonly corsMethods?: string
   /** Changes the query before the key check reads the scope from it. The scope needs a hook that does the same. */
   readonly readQuery?: (query: Query) => Query
   /** Repairs requests that the fast path does not take. */

@@ -1,5 +1,7 @@
-import cors from '@fastify/cors'
+import type { IncomingHttpHeaders } from 'node:http'
+import type { FastifyReply, FastifyRequest } from 'fastify'
 import type { App } from '../types.ts'
+import { uncached } from './cache-control.ts'
 
 const exposed = [
   'Date',
@@ -68,15 +70,37 @@ export function allowBrowsers(app: App, origins: readonly string[]): void {
   })
 }
 
-/**
- * Answers the preflights of pages that `allowBrowsers` accepts. The CORS plugin answers only these. For other requests,
- * it would repeat the decision of `pageHeaders` at a tenth of the cost of an evaluation.
- */
-export async function handlePreflights(app: App, origins: readonly string[], methods = ['GET', 'POST']): Promise<void> {
+/** Returns the headers of a preflight's response. It allows the same origins as `headersForPages`, with any headers. */
+export function createPreflightHeaders(
+  headersForPages: PageHeaders,
+  { origin, 'access-control-request-headers': requested }: IncomingHttpHeaders,
+  methods = 'GET, POST',
+): Record<string, string> {
+  const { vary, 'access-control-allow-origin': allowed } = headersForPages(origin)
+  const headers: Record<string, string> = {
+    'cache-control': uncached,
+    vary: vary ? `${vary}, Access-Control-Request-Headers` : 'Access-Control-Request-Headers',
+    'access-control-allow-methods': methods,
+    'access-control-max-age': '600',
+    // Safari waits for a body otherwise.
+    'content-length': '0',
+  }
+  if (allowed !== undefined) headers['access-control-allow-origin'] = allowed
+  if (requested !== undefined) headers['access-control-allow-headers'] = requested
+  return headers
+}
+
+/** Answers the preflights of pages that `allowBrowsers` accepts. */
+export async function handlePreflights(app: App, origins: readonly string[], methods?: string): Promise<void> {
   // A preflight then gets the same result as any unsupported method.
   if (origins.length === 0) return
-  await app.register(async (preflights) => {
-    const origin = origins.includes('*') ? '*' : [...origins]
-    await preflights.register(cors, { strictPreflight: false, origin, methods, maxAge: 600 })
-  })
+  const headersForPages = pageHeaders(origins)
+  function respond(request: FastifyRequest, reply: FastifyReply): void {
+    reply
+      .code(204)
+      .headers(createPreflightHeaders(headersForPages, request.headers, methods))
+      .send()
+  }
+  // Responding from a hook skips the hooks that the scope adds later.
+  await app.register(async (scope) => scope.addHook('onRequest', respond).options('*', respond))
 }
