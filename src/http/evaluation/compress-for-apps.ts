@@ -1,8 +1,10 @@
-import { brotliCompressSync, constants, gzipSync, zstdCompressSync } from 'node:zlib'
+import { brotliCompressSync, constants, gzipSync } from 'node:zlib'
 import { Negotiator } from '@fastify/accept-negotiator'
+import { memoize } from '../../base/cache/memoize.ts'
 import { largeResponseBytesMin } from '../../base/limits.ts'
 import { returnBuffer } from '../transport/body-buffers.ts'
 import type { ClientRequest, ClientResponse } from './client-route.ts'
+import { compressZstd } from './compress-zstd.ts'
 
 /** Below this size, compression saves only a few packets. */
 const charactersMin = largeResponseBytesMin / 4
@@ -13,24 +15,29 @@ const charactersMax = 1024 * 1024
  * Each response is compressed for one client, so these are the fastest settings that reach about a sixth of the size.
  * Small windows save the time to clear the tables of large ones. The thread pool would cost more than it saves.
  */
-const zstdOptions = { info: true, params: { [constants.ZSTD_c_compressionLevel]: 1 } }
 const brotliOptions = {
   info: true,
   params: { [constants.BROTLI_PARAM_QUALITY]: 1, [constants.BROTLI_PARAM_LGWIN]: 16 },
 }
 /** The cheapest comes first. */
 const encoders = {
-  zstd: (json) => zstdCompressSync(json, { ...zstdOptions, pledgedSrcSize: Buffer.byteLength(json) }),
-  br: (json) => brotliCompressSync(json, brotliOptions),
-  gzip: (json) => gzipSync(json, { info: true, level: 1 }),
-} satisfies Record<string, (json: string | Buffer) => unknown>
+  zstd: (json) => compressZstd(typeof json === 'string' ? Buffer.from(json) : json),
+  br: (json) => takeOutput(brotliCompressSync(json, brotliOptions)),
+  gzip: (json) => takeOutput(gzipSync(json, { info: true, level: 1 })),
+} satisfies Record<string, (json: string | Buffer) => Buffer>
 type Encoding = keyof typeof encoders
 const negotiator = new Negotiator({ supportedValues: [...Object.keys(encoders), 'identity'] })
 
-/** The result of an encoder with the option `info`. The memory of its output is undocumented. */
-interface Encoded {
-  readonly buffer: Buffer
-  readonly engine: { _outBuffer?: Buffer | null }
+/** Clients send only a handful of different `Accept-Encoding` values. */
+const negotiate = memoize(100, (accepted) => negotiator.negotiate(accepted))
+
+/** Unwraps the result of an encoder with the `info` option. */
+function takeOutput(result: unknown): Buffer {
+  const { buffer, engine } = result as { buffer: Buffer; engine: { _outBuffer?: Buffer | null } }
+  // Only a full GC frees an engine, so drop its undocumented 16 KB buffer now. Otherwise, collecting would cost more
+  // than compressing.
+  engine._outBuffer = null
+  return buffer
 }
 
 /**
@@ -43,12 +50,9 @@ export function compressForApps(
 ): ClientResponse {
   const { json, headers, onSent } = response
   if (!isApp(request) || !json || json.length < charactersMin || json.length > charactersMax) return response
-  const encoding = negotiator.negotiate(String(request.headers['accept-encoding'] ?? ''))
+  const encoding = negotiate(String(request.headers['accept-encoding'] ?? ''))
   if (!encoding || encoding === 'identity') return response
-  const { buffer, engine } = encoders[encoding as Encoding](json) as unknown as Encoded
-  // Only a full GC frees an engine, so drop its 16 KB buffer now. Otherwise, collecting would cost more than
-  // compressing.
-  engine._outBuffer = null
+  const buffer = encoders[encoding as Encoding](json)
   if (typeof json !== 'string') returnBuffer(json)
   headers['content-encoding'] = encoding
   headers.vary = 'accept-encoding'
