@@ -1,3 +1,4 @@
+import { randomInt } from 'node:crypto'
 import type { FastifyInstance, FastifyRequest } from 'fastify'
 import type { Logger } from 'pino'
 import manifest from '../../package.json' with { type: 'json' }
@@ -79,6 +80,7 @@ export function createSharedDeps(
   const { catalog, features, node, settings, logger, requestSync } = deps
   const outcomes = features.find(({ observer }) => observer)?.observer ?? noObserver
   const meter = createEvaluationMeter({
+    hashSeed: randomInt(2 ** 31),
     outcomes,
     events: deps.events,
     exists: (namespace, key) => catalog.ruleset.flag(namespace, key) !== undefined,

@@ -1,8 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { BoundedCache } from '../base/cache/bounded-cache.ts'
-import { memoize } from '../base/cache/memoize.ts'
 import { hash } from '../base/hashing/node-crypto.ts'
-import { lostClientsCheckedMax, lostStreamsMax, pollingClientsMax, streamsMax } from '../base/limits.ts'
+import { lostClientsCheckedMax, lostStreamsMax, streamsMax } from '../base/limits.ts'
 import { nodeTime } from '../base/node-time.ts'
 import type { ClientGroup, ClientScope, FormerClients } from '../counters/client-census.ts'
 import type { ClientIdentity, LostClient, Poll } from './client.ts'
@@ -34,7 +33,7 @@ const overdueMs = 1_000
 const reportsMax = 128
 
 /** Shortens the name of a program or poller, which other nodes receive, and which can contain an address. */
-const digestOf = memoize(2 * pollingClientsMax, (name) => hash('sha256', name, 'base64url').slice(0, 10))
+const digestOf = (name: string) => hash('sha256', name, 'base64url').slice(0, 10)
 
 /**
  * The clients that keep flags in memory, with the time for which each has confirmed them:

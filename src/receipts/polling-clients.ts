@@ -38,7 +38,7 @@ export class PollingClients {
     const observedMs = earlier ? Math.max(seenMs - earlier.seenMs, earlier.everyMs * 0.8) : firstIntervalMs
     const everyMs = Math.min(statedIntervalMs ?? observedMs, intervalMsMax)
     this.#clients.delete(id)
-    this.#clients.set(id, {
+    const client = {
       id,
       program,
       description,
@@ -48,8 +48,8 @@ export class PollingClients {
       untilMs: seenMs + 2 * everyMs,
       seenWallMs,
       unchangedWallMs,
-    })
-    if (this.#clients.size > pollingClientsMax) this.#unlistOldest()
+    }
+    if (this.#clients.size < pollingClientsMax || this.#makeRoom(client)) this.#clients.set(id, client)
   }
 
   has(id: string): boolean {
@@ -87,9 +87,15 @@ export class PollingClients {
     }
   }
 
-  #unlistOldest(): void {
+  /**
+   * Unlists the oldest client, or the newcomer if even the oldest has just polled. Otherwise, a crowd of visitors would
+   * push out the services, and fill the heap with short-lived entries.
+   */
+  #makeRoom(newcomer: PollingClient): boolean {
     const oldest = this.#clients.values().next().value as PollingClient
-    this.#clients.delete(oldest.id)
-    this.#unlistedUntilMs = Math.max(this.#unlistedUntilMs, oldest.untilMs)
+    const isCrowded = newcomer.seenMs < Math.min(oldest.untilMs, oldest.seenMs + 2 * firstIntervalMs)
+    this.#unlistedUntilMs = Math.max(this.#unlistedUntilMs, (isCrowded ? newcomer : oldest).untilMs)
+    if (!isCrowded) this.#clients.delete(oldest.id)
+    return !isCrowded
   }
 }

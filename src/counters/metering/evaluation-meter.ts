@@ -60,9 +60,11 @@ export interface MeterDeps {
   readonly events?: EvaluationEvents | undefined
   readonly exists: Exists
   readonly ruleset: Pick<Ruleset, 'environment'>
+  /** A secret number that keeps visitors from choosing subjects with colliding hashes. */
+  readonly hashSeed?: number
 }
 
-export function createEvaluationMeter({ outcomes, events, exists, ruleset }: MeterDeps): EvaluationMeter {
+export function createEvaluationMeter({ outcomes, events, exists, ruleset, hashSeed }: MeterDeps): EvaluationMeter {
   const flags = new FlagTallies(exists)
   const missing = new FrequentNames()
   let missedCount = 0
@@ -75,7 +77,7 @@ export function createEvaluationMeter({ outcomes, events, exists, ruleset }: Met
     if (userAgent !== undefined && userAgent !== tally.userAgent) tally.noteClient(userAgent)
   }
   const buffered = new BufferedCounts(add)
-  const pages = new PageSubjects()
+  const pages = new PageSubjects(hashSeed)
   const trustFor = (visitor: Visitor | undefined, nowMs: number) =>
     visitor && { decides: pages.admit(...visitor, nowMs) }
   const expose: Expose = (flag, assignment, nowMs, visitor) =>

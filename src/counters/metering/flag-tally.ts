@@ -3,20 +3,20 @@ import type { Reason } from '../../evaluation/model/model.ts'
 import { type Cell, clientReason, servicePrefix } from '../evaluations/cells.ts'
 import { parseClientLabel } from './client-label.ts'
 
-/** Maximum cached user agents. */
+/** Maximum cached labels. */
 const rememberedMax = 1_000
 const familyCharactersMax = 40
 
 /** Browsers name each other in their user agents. The first match in this order is correct. */
-const browsers = ['Edg', 'OPR', 'Firefox', 'Chrome', 'Safari'] as const
+const browsers = ['Edg', 'OPR', 'Firefox', 'Chrome', 'Safari'].map((name) => ({ name, token: `${name}/` }))
 
 /** Returns the product of a `User-Agent` without version and platform: `okhttp` for `okhttp/4.12.0`. */
 export function clientFamily(userAgent: string): string {
   if (userAgent.startsWith('Mozilla/')) {
-    const browser = browsers.find((name) => userAgent.includes(`${name}/`))
-    if (browser !== undefined) return browser
+    const browser = browsers.find(({ token }) => userAgent.includes(token))
+    if (browser !== undefined) return browser.name
   }
-  const [product = ''] = userAgent.trim().split(/[/\s(;|]/, 1)
+  const [product = ''] = /^[^/\s(;|]*/.exec(userAgent.trim()) ?? []
   return product.slice(0, familyCharactersMax) || 'unknown'
 }
 

@@ -1,4 +1,4 @@
-import { BoundedCache } from '../../base/cache/bounded-cache.ts'
+import { murmur32 } from '../../base/hashing/hash.ts'
 import { hash } from '../../base/hashing/node-crypto.ts'
 import { networkOf } from '../../base/network-of.ts'
 import type { EvaluationContext } from '../../evaluation/model/model.ts'
@@ -6,8 +6,12 @@ import { canonicalJson } from '../../evaluation/model/values/canonical-json.ts'
 
 /** Subjects per client address and hour: enough for a household, too few to invent the users that a guard needs. */
 export const pageSubjectsPerHourMax = 3
-/** Maximum remembered client addresses: about 10 MB. Beyond it, the node forgets the oldest unused ones. */
-export const pageNetworksMax = 50_000
+/** Maximum remembered client addresses, which take 1 MB. */
+export const pageNetworksMax = 65_536
+/** A row holds the hash of a network, followed by those of its subjects. 0 marks a free place. */
+const rowLength = 1 + pageSubjectsPerHourMax
+/** A network can be in any row of its bucket. A full bucket forgets its oldest row. */
+const bucketLength = 16 * rowLength
 /** Pages cannot report events with this prefix, so a flag that names one in a guard or bandit excludes page events. */
 const serverEventPrefix = 'server:'
 const hourMs = 3_600_000
@@ -18,19 +22,37 @@ const hourMs = 3_600_000
  */
 export class PageSubjects {
   #hour = 0
-  readonly #subjects = new BoundedCache<string, Set<string>>(pageNetworksMax)
+  /** A fixed table, because a map would turn each visitor into garbage that only a full collection frees. */
+  readonly #table = new Uint32Array(pageNetworksMax * rowLength)
+  readonly #seed: number
+
+  constructor(seed = 0) {
+    this.#seed = seed
+  }
 
   /** True if the subject is one of the first of its network in this hour. */
   admit(address: string, subject: string, nowMs: number): boolean {
     const hour = Math.floor(nowMs / hourMs)
-    if (hour !== this.#hour) this.#subjects.clear()
+    if (hour !== this.#hour) this.#table.fill(0)
     this.#hour = hour
-    const network = networkOf(address)
-    const known = this.#subjects.get(network) ?? new Set()
-    if (known.has(subject)) return true
-    if (known.size >= pageSubjectsPerHourMax) return false
-    this.#subjects.set(network, known.add(subject))
-    return true
+    const row = this.#claimRow(murmur32(networkOf(address), this.#seed) || 1)
+    const subjectHash = murmur32(subject, this.#seed) || 1
+    for (let at = row + 1; at < row + rowLength; at++) {
+      this.#table[at] ||= subjectHash
+      if (this.#table[at] === subjectHash) return true
+    }
+    return false
+  }
+
+  /** Returns the offset of the network's row, which it adds if necessary. */
+  #claimRow(networkHash: number): number {
+    const table = this.#table
+    const first = (networkHash * bucketLength) % table.length
+    const end = first + bucketLength
+    for (let row = first; row < end; row += rowLength) if (table[row] === networkHash) return row
+    table.copyWithin(first + rowLength, first, end - rowLength).fill(0, first, first + rowLength)
+    table[first] = networkHash
+    return first
   }
 }
 

@@ -1,16 +1,5 @@
-import { memoize } from '../../base/cache/memoize.ts'
-import { joinClientLabel, parseClientLabel } from './client-label.ts'
-import { clientFamily } from './flag-tally.ts'
-
 /** Maximum clients between two flushes. More than a `FlagTally` stores. */
 const clientsMax = 32
-
-/** Reduces a label to what the counters store, because browsers have thousands of user agents. */
-const shortLabel = memoize(1_000, (label) => {
-  const { userAgent, service } = parseClientLabel(label)
-  const family = userAgent === undefined ? undefined : clientFamily(userAgent)
-  return service === undefined ? (family ?? '') : joinClientLabel(family, service)
-})
 
 /** The clients of counts that wait for a flush. A client that evaluates rarely counts like a busy one. */
 export class RecentClients {
@@ -21,7 +10,7 @@ export class RecentClients {
   add(label: string | undefined): void {
     if (label === undefined || label === this.#last) return
     this.#last = label
-    if (this.#labels.size < clientsMax) this.#labels.add(shortLabel(label))
+    if (this.#labels.size < clientsMax) this.#labels.add(label)
   }
 
   /** Returns and forgets the labels. */

@@ -2,6 +2,7 @@ import type { IncomingHttpHeaders, IncomingMessage } from 'node:http'
 import { BlockList, isIPv4, isIPv6, SocketAddress } from 'node:net'
 import { BoundedCache } from '../../base/cache/bounded-cache.ts'
 import { memoize } from '../../base/cache/memoize.ts'
+import { fullIPv6 } from '../../base/network-of.ts'
 import { firstNames } from '../../base/text/list-text.ts'
 import type { Network } from './limits.ts'
 
@@ -85,6 +86,7 @@ export class ClientAddresses {
 function readHops(headers: IncomingHttpHeaders): string[] {
   const header = headers['x-forwarded-for']
   if (typeof header !== 'string') return []
+  if (!header.includes(',')) return [header.trim()]
   return header
     .split(',')
     .slice(-hopsMax)
@@ -93,7 +95,7 @@ function readHops(headers: IncomingHttpHeaders): string[] {
 
 /** Returns undefined for an entry such as `unknown`. Some load balancers add the port: `[2001:db8::1]:4711`. */
 function parseHop(hop: string): string | undefined {
-  if (isIPv4(hop)) return hop
+  if (isIPv4(hop) || fullIPv6.test(hop)) return hop
   const [, inBrackets, beforePort] = /^\[([^\]]+)\](?::\d+)?$|^([\d.]+):\d+$/.exec(hop) ?? []
   const address = inBrackets ?? beforePort ?? hop
   if (isIPv4(address)) return address

@@ -16,11 +16,14 @@ test('each client address reports a few subjects an hour; an IPv6 address stands
   expect(admitted('2001:db8:1:2:ffff::4', hourMs, 'v')).toBe(0)
 })
 
-test('beyond the maximum number of addresses, a node forgets the oldest one', () => {
+test('beyond the maximum number of addresses, a node forgets the oldest ones', () => {
   const pages = new PageSubjects()
-  for (let i = 0; i <= pageNetworksMax; i++) pages.admit(`address-${i}`, 'u', 0)
-  const others = Array.from({ length: pageSubjectsPerHourMax }, (_, i) => pages.admit('address-0', `v${i}`, 0))
-  expect(others).not.toContain(false)
+  const total = 4 * pageNetworksMax
+  for (let i = 0; i < total; i++) pages.admit(`address-${i}`, 'u', 0)
+  const admitOthers = (index: number) =>
+    Array.from({ length: pageSubjectsPerHourMax }, (_, i) => pages.admit(`address-${index}`, `v${i}`, 0))
+  expect(admitOthers(0)).not.toContain(false)
+  expect(admitOthers(total - pageNetworksMax / 8)).toEqual([true, true, false])
 })
 
 const guards = JSON.parse('[{"event": "error", "against": "off", "then": "off"}]')
