@@ -1,4 +1,4 @@
-import { expect, test, vi } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import { EvaluationCounter } from '../../../src/counters/evaluations/evaluation-counter.ts'
 import type { RegisterRecord } from '../../../src/crdt/register.ts'
 import { makeStamp, noStamp } from '../../../src/crdt/stamp.ts'
@@ -185,6 +185,10 @@ test('flags beyond the limit of counts keep the time of their last evaluation, s
 })
 
 test('a release that is finished in production and off in staging is stale after 30 and 90 days', async () => {
+  // On a running clock, the oldest count would expire when the next minute starts.
+  const nowMs = Date.now()
+  vi.setSystemTime(nowMs)
+  onTestFinished(() => void vi.useRealTimers())
   const records = countedElsewhere([
     { agoMs: 90 * dayMs, cell: { flag: 'pay', environment: 'production' } },
     { agoMs: dayMs, cell: { flag: 'pay', environment: 'production' } },
@@ -193,7 +197,7 @@ test('a release that is finished in production and off in staging is stale after
   const { send } = await createTestbed({}, { usage: createMemoryUsage(records) })
   vi.setSystemTime(Date.now() - 100 * dayMs)
   await send('POST', '/flags', { key: 'pay', environments: { production: { enabled: true }, staging: {} } })
-  vi.useRealTimers()
+  vi.setSystemTime(nowMs)
   for (const days of [30, 90])
     expect((await send('GET', `/reports/stale?days=${days}`)).json).toMatchObject({
       flags: [{ key: 'pay', reasons: ['oneSided'], variation: 'on' }],
