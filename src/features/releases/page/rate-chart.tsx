@@ -1,5 +1,6 @@
-import { count, exactTime } from '../../../dashboard/components/format.ts'
+import { count } from '../../../dashboard/components/format.ts'
 import type { RateCurve, RatePoint } from '../model/rate-history.ts'
+import { LineChart } from './line-chart.tsx'
 import { progressTexts as t } from './texts.ts'
 
 const groups = ['served', 'control'] as const
@@ -13,41 +14,25 @@ const formatRate = (rate: number) => `${Number(rate.toPrecision(2))}%`
 export function RateChart({ event, points }: RateCurve) {
   const [first, last] = [points[0], points.at(-1)]
   if (!first || !last) return null
-  const lines = groups.map((group) =>
+  const curves = groups.map((group) =>
     (first === last ? [first, last] : points).flatMap((point, index, { length }) =>
-      point[group].n >= usersMin || index >= length - 2
-        ? { x: (100 * index) / (length - 1), rate: toRate(point[group]) }
-        : [],
+      point[group].n >= usersMin || index >= length - 2 ? { x: index / (length - 1), rate: toRate(point[group]) } : [],
     ),
   )
-  const top = Math.min(100, Math.ceil(1.1 * Math.max(0.5, ...lines.flat().map(({ rate }) => rate))))
+  const top = Math.min(100, Math.ceil(1.1 * Math.max(0.5, ...curves.flat().map(({ rate }) => rate))))
+  const lines = groups.map((group, index) => ({
+    group,
+    points: curves[index]?.map(({ x, rate }) => ({ x, y: rate / top })) ?? [],
+  }))
   return (
-    <figure class="rates">
-      <figcaption>
-        <b title={t.rateHint}>{t.rate(event)}</b>
-        {groups.map((group) => (
-          <span data-group={group}>
-            <b>{formatRate(toRate(last[group]))}</b> {t.groups[group]}{' '}
-            <span class="quiet">{t.of(count(last[group].x), count(last[group].n))}</span>
-          </span>
-        ))}
-      </figcaption>
-      <div class="rates-scale" aria-hidden="true">
-        <span>{top}%</span>
-        <span>0%</span>
-      </div>
-      <svg viewBox="0 0 100 100" preserveAspectRatio="none" aria-hidden="true">
-        {lines.map((line, index) => (
-          <polyline
-            data-group={groups[index]}
-            points={line.map(({ x, rate }) => `${x},${100 - (100 * rate) / top}`).join(' ')}
-          />
-        ))}
-      </svg>
-      <div class="rates-times" aria-hidden="true">
-        <span>{exactTime(first.at)}</span>
-        <span>{exactTime(last.at)}</span>
-      </div>
-    </figure>
+    <LineChart lines={lines} scale={[`${top}%`, '0%']} times={[first.at, last.at]}>
+      <b title={t.rateHint}>{t.rate(event)}</b>
+      {groups.map((group) => (
+        <span data-group={group}>
+          <b>{formatRate(toRate(last[group]))}</b> {t.groups[group]}{' '}
+          <span class="quiet">{t.of(count(last[group].x), count(last[group].n))}</span>
+        </span>
+      ))}
+    </LineChart>
   )
 }
