@@ -117,6 +117,7 @@ function listCalls(
     'GET /reports/changes': { query: { since: '2026-01-01T00:00:00Z' } },
     'POST /import': { query: {}, body: { flags, segments } },
     'POST /evaluate': { body: { flagKey, context } },
+    'POST /guards/preview': { body: { query: 'errors', op: '>', limit: 1 } },
     'POST /whatif': { body: { key: flagKey, patch: { rolloutPercentage: 5 }, contexts: [context] } },
     'POST /undo': { body: { version } },
     // The example would make the node send messages to another host.

@@ -2,7 +2,7 @@ import type { Config } from './config.ts'
 
 type Shared = Pick<
   Config,
-  'adminKey' | 'logEntriesMax' | 'logMs' | 'logBytesMax' | 'rulesetBytesMax' | 'serverNamespaces'
+  'adminKey' | 'logEntriesMax' | 'logMs' | 'logBytesMax' | 'prometheus' | 'rulesetBytesMax' | 'serverNamespaces'
 >
 
 /** Returns the values that must be equal on all nodes, by the name of their option. Contains no key. */
@@ -14,6 +14,7 @@ export function sharedSettings(config: Shared): Readonly<Record<string, string>>
     'log-entries-max': `${logEntriesMax}`,
     'log-mb-max': `${logBytesMax / 1e6}`,
     'log-days': `${logMs / 86_400_000}`,
+    'prometheus-url': config.prometheus ? 'set' : 'none',
     'ruleset-mb-max': `${rulesetBytesMax / 1e6}`,
     'server-namespaces': [...serverNamespaces].sort().join(',') || 'none',
   }

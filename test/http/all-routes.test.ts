@@ -55,6 +55,7 @@ test('every route that changes stored data takes turns, except for alerts', asyn
       "POST /edge/validate",
       "POST /evaluate",
       "POST /evaluate/batch",
+      "POST /guards/preview",
       "POST /hooks/{id}/deliveries/{message}/again",
       "POST /hooks/{id}/test",
       "POST /ofrep/v1/evaluate/flags",

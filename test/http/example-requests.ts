@@ -44,6 +44,7 @@ export const fixed: Readonly<Record<string, Sent>> = {
   'POST /undo': { body: { version: 'x' } },
   'POST /usage': { body: { client: 'c', sequence: 1, counts: [{ flag: 'vip', reason: 'STATIC', count: 1 }] } },
   'POST /users/remove': { body: { id: 'nobody' } },
+  'POST /guards/preview': { body: { query: 'errors', op: '>', limit: 1 } },
   'POST /whatif': { body: { flag: { key: 'vip' }, contexts: [context] } },
 }
 

@@ -261,6 +261,7 @@ export const rights: readonly Right[] = [
       'POST /flags/:key/rollback': whole,
       'POST /flags/:key/rollout': definition,
       'POST /flags/:key/history/:version/reason': definition,
+      'POST /guards/preview': none,
       'POST /import': none,
       'POST /undo': none,
       'PUT /flags/:key': definition,

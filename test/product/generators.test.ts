@@ -10,7 +10,8 @@ import { isRequest } from '../support/generators/steps.ts'
 import { heavy } from '../support/heavy.ts'
 
 /** Operations with a body that store no flags, keys or settings: they evaluate, count, preview or sign in. */
-const readingOperations = /^\w+ \/(evaluate|edge|ofrep|whatif|track|usage|stream|login|sign-in|mesh\/bulk)\b/
+const readingOperations =
+  /^\w+ \/(evaluate|edge|ofrep|whatif|guards\/preview|track|usage|stream|login|sign-in|mesh\/bulk)\b/
 
 /** Commands that change nothing at a node. `mcp` sends the requests that have generators. */
 const readingCommands = [
@@ -57,7 +58,8 @@ test('every option of the commands that change flags is generated', heavy, () =>
     return unused.map(({ long }) => `${name} ${long}`)
   })
   // These need another server.
-  expect(missing).toEqual(
-    ['--from', '--token', '--project', '--default', '--api-url'].map((option) => `import ${option}`),
-  )
+  expect(missing).toEqual([
+    'release --stop-if',
+    ...['--from', '--token', '--project', '--default', '--api-url'].map((option) => `import ${option}`),
+  ])
 })

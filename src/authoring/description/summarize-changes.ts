@@ -1,7 +1,6 @@
 import type {
   Experiment,
   FlagDefinition,
-  Guard,
   Rollout,
   ScheduleStep,
   Serve,
@@ -12,6 +11,7 @@ import { pendingSteps } from '../../evaluation/model/pending-steps.ts'
 import { servedIn, weightsOf } from '../../evaluation/model/served.ts'
 import { sameJson } from '../../evaluation/model/values/same-json.ts'
 import { partsOf } from '../edits/parts.ts'
+import { listMetricGuards } from '../releases/metric-guards.ts'
 import { serveLines, type TimeText, waitingStepsText, weightsText } from './definition-text.ts'
 import { type ChangedSetting, describeChanges } from './describe-changes.ts'
 import { describeGuard } from './guard-text.ts'
@@ -165,8 +165,9 @@ function serveSentences(
   }
   const canceled = without(pending(former), pending(next))
   const scheduled = without(pending(next), pending(former))
-  const guards = (verb: string, own: readonly Guard[] = [], others: readonly Guard[] = []) =>
-    without(own, others).map((guard) => `${verb} a guard: ${isolate(describeGuard(guard))}`)
+  const listGuards = (rollout?: Partial<Rollout>) => [...(rollout?.guards ?? []), ...listMetricGuards(rollout)]
+  const guards = (verb: string, own?: Partial<Rollout>, other?: Partial<Rollout>) =>
+    without(listGuards(own), listGuards(other)).map((guard) => `${verb} a guard: ${isolate(describeGuard(guard))}`)
   return [
     ...(was === is ? [] : [`${label} gets ${is}${goesOn ? '' : ` instead of ${was}`}`]),
     ...(canceled.length > 0
@@ -174,8 +175,8 @@ function serveSentences(
       : []),
     ...(scheduled.length > 0 ? [`Scheduled ${steps(scheduled)}`] : []),
     ...waitingSentences(former, next, options),
-    ...guards('Removed', former?.guards, next?.guards),
-    ...guards('Added', next?.guards, former?.guards),
+    ...guards('Removed', former, next),
+    ...guards('Added', next, former),
   ]
 }
 
@@ -184,7 +185,8 @@ function waitingSentences(
   next: Partial<Rollout> | undefined,
   { atMs, isolate = String }: SummaryOptions,
 ): readonly string[] {
-  if (sameJson(former?.waitingSteps, next?.waitingSteps)) return []
+  // Metric guards get their own sentences.
+  if (sameJson({ ...former?.waitingSteps, stopIf: null }, { ...next?.waitingSteps, stopIf: null })) return []
   if (next?.waitingSteps) return [`Planned ${isolate(waitingStepsText(next.waitingSteps))}`]
   const isComplete = sameJson(pendingSteps(former, atMs).at(-1)?.weights, next?.weights)
   return [isComplete ? 'Took the last step' : 'Canceled the remaining steps']

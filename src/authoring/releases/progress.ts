@@ -29,7 +29,7 @@ export function keepProgress(
   { restarts = false, nowMs = 0 } = {},
 ): FlagDefinition {
   return mapRollouts(flag, (sent, environment) => {
-    const current = rolloutIn(stored, environment)
+    const current = takeMetricGuards(rolloutIn(stored, environment), sent)
     if (!current) return sent
     if (sent.bandit) return sameJson(withoutProgress(sent), withoutProgress(current)) ? current : sent
     if (sent.release?.asOf) return isSameRollout(sent, current) && !sent.schedule ? current : sent
@@ -56,6 +56,12 @@ export function keepProgress(
       release: current.release,
     })
   })
+}
+
+/** A file can correct the conditions of a paused or stopped release, which then resumes with them. */
+function takeMetricGuards(stored: Rollout | undefined, sent: Rollout): Rollout | undefined {
+  const { stopIf } = findRelease(sent) ?? {}
+  return stopIf && stored?.release?.stopIf ? { ...stored, release: { ...stored.release, stopIf } } : stored
 }
 
 /** True if `sent` has the progress of a release that got further than the unfinished one in `current`. */
@@ -117,6 +123,7 @@ function listVariations({ weights }: Rollout): readonly string[] {
 export function withoutStepTimes(flag: FlagDefinition): FlagDefinition {
   return mapRollouts(flag, (rollout) => {
     const release = findRelease(rollout)
+    if (release?.endedAt) return { ...rollout, release: withoutClock(release) }
     if (!release?.dates) return rollout
     const { own, fixed } = splitSchedule(rollout, release)
     return { ...rollout, weights: (own.at(-1) ?? rollout).weights, schedule: fixed, release: withoutClock(release) }

@@ -138,6 +138,7 @@ export function* mergeSettings(
 }
 
 function dropsAutomation({ file, cluster }: Divergence): boolean {
+  if (findRollout(cluster)?.waitingSteps?.stopIf && !findRollout(file)?.waitingSteps?.stopIf) return true
   const parts = ['schedule', 'waitingSteps', 'guards', 'bandit'] as const
   return parts.some((name) => findRollout(cluster)?.[name] && !findRollout(file)?.[name])
 }

@@ -11,5 +11,5 @@ export function isUrgent({ key, value }: RegisterRecord): boolean {
   const name = parseRegisterKey(key)
   if (name?.kind !== 'flag' || name.part !== 'targeting') return isStopKey(key)
   const envelope = openEnvelope(value)
-  return typeof envelope !== 'string' && Boolean(envelope.waitingSteps ?? envelope.rollout)
+  return typeof envelope !== 'string' && Boolean(envelope.waitingSteps ?? envelope.rollout ?? envelope.metricPlan)
 }

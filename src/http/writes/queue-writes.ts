@@ -1,9 +1,11 @@
 import type { FastifyReply, FastifyRequest, onRequestHookHandler } from 'fastify'
+import { waitsForMetrics } from '../../authoring/releases/metric-guards.ts'
 import { FlagsError } from '../../base/errors.ts'
 import type { Catalog } from '../../catalog/ports.ts'
 import type { Arrival } from '../../catalog/writes/arrivals.ts'
 import type { WriteApproval, WriteRequest } from '../../catalog/writes/write-options.ts'
 import type { WriteWork } from '../../catalog/writes/write-queue.ts'
+import type { FlagDefinition } from '../../evaluation/model/model.ts'
 import { parseOverrideKey } from '../../evaluation/model/override-keys.ts'
 import { actorOf, requireRole } from '../access/guard.ts'
 import { addWarning } from '../add-warning.ts'
@@ -86,6 +88,12 @@ export function queueWrites(app: App, deps: Pick<AppDeps, 'catalog' | 'node' | '
         noteChanges(request, options.slot.changes)
         if (options.slot.changes.some(({ kind, key, after }) => kind === 'segment' && after && parseOverrideKey(key)))
           noteFeature(request, 'overrides')
+        if (
+          options.slot.changes.some(
+            ({ kind, after }) => kind === 'flag' && after && waitsForMetrics(after as FlagDefinition),
+          )
+        )
+          noteFeature(request, 'metricGuards')
         return result
       },
     )

@@ -25,6 +25,7 @@ function startFired(catalog: Pick<CatalogCore, 'flags'>, flag: object) {
         ids: new Set(['a']),
       }),
     },
+    metrics: { judge: () => [] },
     releases: { judge: () => [] },
     rank: () => 0,
     outOfReach: () => 0,

@@ -16,6 +16,7 @@ const optionsOf: Readonly<Record<string, readonly string[]>> = {
   release: [
     ...['--every 30m', '--min-users 5', '--next', '--variation on', '--by company', '--algorithm unleash'],
     '--guard crash --min-events 1',
+    '--no-stop-if',
     ...guarding.map((option) => `--guard crash ${option}`),
   ],
   'guards add': [...guarding, '--against off'],

@@ -59,7 +59,14 @@ function waitingIssues(
   prefix: string,
   variations: FlagDefinition['variations'],
 ): InputIssue[] {
-  const { waitingSteps, schedule, bandit, weights = [] } = rolloutOf(fallthrough) ?? {}
+  const { waitingSteps, release, schedule, bandit, weights = [] } = rolloutOf(fallthrough) ?? {}
+  if (release?.stopIf && release.dates)
+    return [
+      {
+        path: `${prefix}fallthrough.rollout.release.stopIf`,
+        message: 'belongs in waitingSteps, because steps with dates cannot wait for a metric',
+      },
+    ]
   if (!waitingSteps) return []
   const path = `${prefix}fallthrough.rollout.waitingSteps`
   const { variation, percentages } = waitingSteps

@@ -1,6 +1,7 @@
 import type { Command } from 'commander'
 import { describeGuard } from '../../../authoring/description/guard-text.ts'
 import { listed } from '../../../authoring/description/words.ts'
+import { listMetricGuards } from '../../../authoring/releases/metric-guards.ts'
 import { printable } from '../../../base/text/printable.ts'
 import { CommandError } from '../../../cli/command-error.ts'
 import { pathOf } from '../../../cli/connection/api-client.ts'
@@ -22,6 +23,7 @@ import type { Flag, Guard, Rollout } from '../../../evaluation/model/model.ts'
 import { rolloutIn } from '../../../evaluation/model/served.ts'
 import { describeWarnings } from '../../experiments/cli/describe-warnings.ts'
 import { guardState } from '../model/guard-findings.ts'
+import { describeMetric } from '../model/metric-reading.ts'
 import { guardControl, guardsPatch, withGuards } from '../model/plan-release.ts'
 import type { GuardsResponse } from '../schemas.ts'
 import { chosenEnvironment, type GuardOptions, guardOf, warnOfEvents, withGuardOptions } from './guard-options.ts'
@@ -83,7 +85,7 @@ async function showGuards(session: Session, key: string): Promise<void> {
   const report = (await api.request({ method: 'GET', path, query: { namespace, environment } })) as GuardsResponse
   const stops = await readHeldStops({ ...session, environment: environment ?? 'default' }, key)
   const isOff = stops.some(({ action }) => action === 'off')
-  const none = report.guards.length === 0 ? await noGuardsText(session, key) : undefined
+  const none = report.guards.length === 0 && !report.metrics ? await noGuardsText(session, key) : undefined
   await print(report, () => none ?? describeGuards(report, isOff))
   reportStops(session, stops)
 }
@@ -92,7 +94,10 @@ async function showGuards(session: Session, key: string): Promise<void> {
 async function noGuardsText(session: Session, key: string): Promise<string> {
   const { api, namespace, environment = 'default' } = session
   const flag = await readAvailable<Flag>(api, pathOf('flags', key), { namespace })
-  const guarded = Object.keys(flag?.environments ?? {}).filter((name) => flag && rolloutIn(flag, name)?.guards?.length)
+  const guarded = Object.keys(flag?.environments ?? {}).filter((name) => {
+    const rollout = flag && rolloutIn(flag, name)
+    return rollout?.guards?.length || listMetricGuards(rollout).length
+  })
   const command = flag && rolloutIn(flag, environment) ? `guards add ${key} --event` : `release ${key} --guard`
   const advice =
     guarded.length > 0
@@ -101,7 +106,7 @@ async function noGuardsText(session: Session, key: string): Promise<string> {
   return `${printable(`${key} has no guards in ${environment}. ${advice}`)}\n`
 }
 
-function describeGuards({ guards, warnings }: GuardsResponse, isOff: boolean): string {
+function describeGuards({ guards, metrics = [], warnings }: GuardsResponse, isOff: boolean): string {
   const share = ({ n, x }: { readonly n: number; readonly x: number }) => (isOff ? '-' : `${x} of ${n}`)
   const rows = guards.map((finding) => {
     const { event, variation, against, served, control } = finding
@@ -109,8 +114,11 @@ function describeGuards({ guards, warnings }: GuardsResponse, isOff: boolean): s
     const guard = describeGuard(finding as unknown as Guard)
     return [event, variation, share(served), `${share(control)} (${against})`, state, guard]
   })
-  const table = formatTable([['EVENT', 'VARIATION', 'USERS WITH IT', 'COMPARED WITH', 'STATE', 'GUARD'], ...rows])
-  return `${table}${describeWarnings(warnings)}`
+  const tables = [
+    [['EVENT', 'VARIATION', 'USERS WITH IT', 'COMPARED WITH', 'STATE', 'GUARD'], ...rows],
+    [['METRIC', 'GUARD'], ...metrics.map((status) => [describeMetric(status), describeGuard(status)])],
+  ].filter((table) => table.length > 1)
+  return `${tables.map(formatTable).join('\n')}${describeWarnings(warnings)}`
 }
 
 /** Throws CommandError if the flag has no percentages in the environment. */

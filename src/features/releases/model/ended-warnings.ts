@@ -17,13 +17,16 @@ export function endedWarnings(before: FlagDefinition, after: FlagDefinition, now
   return [...names].flatMap((name) => {
     const lost = lostParts(before, after, name, nowMs)
     if (lost.length === 0) return []
-    const path = name === defaultEnvironment ? 'fallthrough' : `${joinPath('environments', name)}.fallthrough`
     return {
       code: 'RELEASE_ENDED',
-      path,
+      path: fallthroughPath(name),
       message: `has a running release, and this change cancels ${lost.join(' and ')}`,
     }
   })
+}
+
+export function fallthroughPath(name: string): string {
+  return name === defaultEnvironment ? 'fallthrough' : `${joinPath('environments', name)}.fallthrough`
 }
 
 function lostParts(

@@ -122,6 +122,7 @@ test('the bandits of two environments both learn, even after an unrelated change
     peersMissNodes: async () => false,
     catalog,
     outcomes: { tracker: { bandit: () => arms }, publish() {}, inForce },
+    metrics: { judge: () => [] },
     releases: { judge: () => [], list: () => [] },
     refreshServices: () => undefined,
     rank: () => 0,
