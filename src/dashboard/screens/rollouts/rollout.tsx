@@ -30,7 +30,7 @@ export function RolloutScreen() {
   const [running] = flag ? runningIn([flag], environment.value, now.value) : []
   const rollout = flag && rolloutIn(flag, environment.value)
   // Users who look for the cause of a stop need its guards and its history.
-  const watched = running || rollout?.guards ? rollout : undefined
+  const watched = running || rollout?.guards || rollout?.release?.stopIf ? rollout : undefined
   useLayoutEffect(() => {
     const act = (selector: string, how: 'click' | 'focus') => () =>
       document.querySelector<HTMLElement>(selector)?.[how]()

@@ -1,6 +1,7 @@
 import { useState } from 'preact/hooks'
 import { describeGuard } from '../../../authoring/description/guard-text.ts'
 import { capitalized } from '../../../authoring/description/words.ts'
+import { listMetricGuards } from '../../../authoring/releases/metric-guards.ts'
 import { pathOf } from '../../../dashboard/api/client.ts'
 import type { Flag, Guard, Rollout } from '../../../dashboard/api/types.ts'
 import { Button, RemoveButton } from '../../../dashboard/components/button.tsx'
@@ -23,6 +24,7 @@ import { describeRates } from '../model/guard-findings.ts'
 import { guardControl, guardsPatch, withGuards } from '../model/plan-release.ts'
 import type { GuardsResponse } from '../schemas.ts'
 import { GuardFields, usualGuard } from './guard-fields.tsx'
+import { MetricCharts } from './metric-chart.tsx'
 import { guardTexts as t } from './texts.ts'
 import { badgeOf } from './use-guards.ts'
 
@@ -94,7 +96,10 @@ function Guards({ flag, canAdd }: FlagProps & { readonly canAdd?: boolean }) {
     `${flag.version} ${rollout?.guards && now.value}`,
   )
   const guards = rollout?.guards ?? []
-  if (!rollout || (guards.length === 0 && !may('write'))) return <NotLoaded what="guards" problem={problem} />
+  // The targeting tab already charts them with the release.
+  const showsMetrics = canAdd && listMetricGuards(rollout).length > 0
+  if (!rollout || (guards.length === 0 && !showsMetrics && !may('write')))
+    return <NotLoaded what="guards" problem={problem} />
   const isOn = servedIn(flag, name, now.value).enabled
   const findingsOf = ({ event, against }: Guard) =>
     body?.guards.filter((one) => one.event === event && one.against === against) ?? []
@@ -128,6 +133,11 @@ function Guards({ flag, canAdd }: FlagProps & { readonly canAdd?: boolean }) {
           )}
         </div>
       ))}
+      {showsMetrics && (
+        <div class="body release">
+          <MetricCharts flag={flag} />
+        </div>
+      )}
       {body?.warnings.map((warning) => (
         <p class="note spaced">{warning}</p>
       ))}

@@ -15,11 +15,13 @@ import { pendingSteps } from '../../../evaluation/model/pending-steps.ts'
 import { rolloutIn, runningIn, weightsOf } from '../../../evaluation/model/served.ts'
 import { toBasisPoints } from '../../../evaluation/model/values/percentage.ts'
 import type { GuardFinding } from '../model/guard-findings.ts'
+import type { MetricStatus } from '../model/metric-reading.ts'
 import { waitingText } from '../model/release-text.ts'
 import type { GuardsResponse } from '../schemas.ts'
+import { MetricCharts } from './metric-chart.tsx'
 import { RateChart } from './rate-chart.tsx'
 import { Resume } from './release.tsx'
-import { releaseTexts, progressTexts as t } from './texts.ts'
+import { metricTexts, releaseTexts, progressTexts as t } from './texts.ts'
 
 const tones = { running: 'accent', waiting: 'warn', suspended: '', paused: 'warn', stopped: 'bad', finished: 'ok' }
 
@@ -45,7 +47,8 @@ function Progress({ flag, rollout, release }: FlagProps & ReleaseProps) {
     scope,
     `${flag.version} ${now.value}`,
   )
-  const { guards = [], rates = [], waiting } = body ?? {}
+  const { guards = [], metrics = [], rates = [], waiting } = body ?? {}
+  const watched = metrics.filter(({ state }) => state !== 'inactive')
   const state = releaseState(flag, name, now.value) ?? 'finished'
   const isOverdue = waiting !== undefined && waiting.lacks.length > 0 && Date.parse(waiting.until) <= now.value
   const shown = isOverdue ? 'waiting' : state
@@ -58,7 +61,7 @@ function Progress({ flag, rollout, release }: FlagProps & ReleaseProps) {
       <div class="release-head">
         <b>{t.heading}</b>
         <span class={`badge ${tones[shown]}`}>{t.states[shown]}</span>
-        {running && body && <Health findings={guards} />}
+        {(running || watched.length > 0) && body && <Health findings={guards} metrics={watched} />}
         <span class="grow" />
         <span class="share">
           {running && <Steps running={running} />}
@@ -83,21 +86,30 @@ function Progress({ flag, rollout, release }: FlagProps & ReleaseProps) {
       {rates.map((curve) => (
         <RateChart key={curve.event} {...curve} />
       ))}
+      {release.stopIf && <MetricCharts flag={flag} />}
     </section>
   )
 }
 
-function Health({ findings }: { readonly findings: readonly GuardFinding[] }) {
-  if (findings.length === 0) return <span class="badge">{t.unguarded}</span>
-  const tone = judgeHealth(findings)
+interface HealthProps {
+  readonly findings: readonly GuardFinding[]
+  readonly metrics: readonly MetricStatus[]
+}
+
+function Health({ findings, metrics }: HealthProps) {
+  if (findings.length + metrics.length === 0) return <span class="badge">{t.unguarded}</span>
+  const tone = judgeHealth({ findings, metrics })
+  if (tone === 'ok' && metrics.some(({ value }) => value === undefined))
+    return <span class="badge warn">{metricTexts.unknown}</span>
   return <span class={`badge ${tone}`}>{t.health[tone]}</span>
 }
 
-function judgeHealth(findings: readonly GuardFinding[]): keyof typeof t.health {
-  if (findings.some(({ evidence, needed }) => evidence >= needed)) return 'bad'
+function judgeHealth({ findings, metrics }: HealthProps): keyof typeof t.health {
+  const states = metrics.map(({ state }) => state)
+  if (states.includes('breached') || findings.some(({ evidence, needed }) => evidence >= needed)) return 'bad'
   // Evidence multiplies, so its square root is halfway to a stop.
-  if (findings.some(({ evidence, needed }) => evidence ** 2 >= needed)) return 'warn'
-  return findings.some(({ served, control }) => served.x + control.x > 0) ? 'ok' : ''
+  if (states.includes('suspect') || findings.some(({ evidence, needed }) => evidence ** 2 >= needed)) return 'warn'
+  return metrics.length > 0 || findings.some(({ served, control }) => served.x + control.x > 0) ? 'ok' : ''
 }
 
 function Timeline({ rollout, release: { variation, percentages }, tone }: ReleaseProps & { readonly tone: string }) {

@@ -1,4 +1,5 @@
 import { useMemo, useState } from 'preact/hooks'
+import { formatMetricGuard } from '../../../authoring/description/guard-text.ts'
 import { intervalText } from '../../../authoring/description/wait-text.ts'
 import { environmentsAffected } from '../../../authoring/edits/affected.ts'
 import { releaseState } from '../../../authoring/releases/states.ts'
@@ -37,7 +38,8 @@ import {
 import { formerPace, paceEntries } from '../model/release-pace.ts'
 import { planLines } from '../model/release-text.ts'
 import { GuardFields, usualGuard } from './guard-fields.tsx'
-import { releaseTexts as t } from './texts.ts'
+import { MetricFields, useMetricPreviews } from './metric-fields.tsx'
+import { metricTexts, releaseTexts as t } from './texts.ts'
 
 /** 10 minutes to a week. */
 const usualIntervalsMs = [10, 30, 60, 240, 1_440, 10_080].map((minutes) => minutes * 60_000)
@@ -86,6 +88,7 @@ function ReleaseDialog({ flag, environment, onClose }: ReleaseProps & { readonly
   const [chosenEveryMs, setEveryMs] = useState<number>()
   const [chosenMinUsers, setMinUsers] = useState<number>()
   const [chosenGuard, setGuard] = useState<GuardRequest | undefined>(rolloutIn(flag, environment)?.guards?.[0])
+  const [typedConditions, setConditions] = useState<readonly string[]>()
   const { entries, problem } = useAudit({ namespace: flag.namespace, key: flag.key, limit: paceEntries })
   const pace = defaultPace(
     [{ kind: 'flag', at: flag.updatedAt, after: flag }, ...(entries ?? [])],
@@ -98,20 +101,26 @@ function ReleaseDialog({ flag, environment, onClose }: ReleaseProps & { readonly
   const steps = typedSteps ?? pace.steps.join(', ')
   const everyMs = chosenEveryMs ?? pace.everyMs
   const minUsers = chosenMinUsers ?? pace.minUsers ?? usualMinUsers
+  const conditions = typedConditions ?? pace.stopIf?.map(formatMetricGuard) ?? []
+  const { previews, stopIf, areMetricsReady } = useMetricPreviews(conditions)
   const intervalsMs = [...new Set([...usualIntervalsMs, everyMs])]
   // Only a flag with a percentage can have an earlier release, whose steps are about to replace the usual ones.
   const isLoading = !entries && !problem && rolloutIn(flag, environment) !== undefined
   const event = guard.event.trim()
   const guards = event === '' ? [] : [{ ...guard, event, against: undefined }]
   const minEvents = guards.length > 0 && minUsers > 0 ? (pace.minEvents ?? 1) : 0
-  const planNow = () => planOf(flag, steps, { environment, variation, guards, everyMs, minUsers, minEvents, split })
+  const planNow = () =>
+    planOf(flag, steps, { environment, variation, guards, everyMs, minUsers, minEvents, stopIf, split })
   const plan = planNow()
   const isValid = typeof plan !== 'string'
   const affected = isValid ? environmentsAffected(flag, plan.flag, environments.value) : [environment]
   const production = affected.filter(isProduction)
   const isProposed = isValid && needsApproval(flag, plan.flag)
   // The plan's dates move with the clock, which is no reason for another preview.
-  const previewed = useMemo(() => isValid && plan.patch, [flag, steps, variation, everyMs, minUsers, by, isValid])
+  const previewed = useMemo(
+    () => isValid && plan.patch,
+    [flag, steps, variation, everyMs, minUsers, by, isValid, stopIf.length],
+  )
 
   async function start(reason: string): Promise<void> {
     // The first step keeps its whole interval, however long the dialog was open.
@@ -133,7 +142,7 @@ function ReleaseDialog({ flag, environment, onClose }: ReleaseProps & { readonly
       isInProduction={production.length > 0}
       text={inheritedText(environment, production)}
       action={t.start}
-      isInvalid={!isValid}
+      isInvalid={!isValid || !areMetricsReady}
       isProposed={isProposed}
       onClose={onClose}
       onGo={(reason) => void start(reason)}
@@ -166,6 +175,7 @@ function ReleaseDialog({ flag, environment, onClose }: ReleaseProps & { readonly
 
       <NotLoaded what="steps" problem={unlessForbidden(problem)} />
       <GuardFields guard={guard} environment={environment} isOptional onChange={setGuard} />
+      <MetricFields conditions={conditions} previews={previews} onChange={setConditions} />
       {previewed && <PatchPreview patches={{ [flag.key]: previewed }} isBrief />}
       {isValid ? (
         <PlanList label={t.plan} lines={planLines(plan.flag, environment, now.value, exactTime)} />
@@ -174,7 +184,11 @@ function ReleaseDialog({ flag, environment, onClose }: ReleaseProps & { readonly
           {plan}
         </p>
       )}
-      {minEvents > 0 && <p class="quiet">{t.testEvent(event)}</p>}
+      {minEvents > 0 && (
+        <p class="quiet">
+          {t.testEvent(event)} {stopIf.length > 0 && metricTexts.withoutEvents}
+        </p>
+      )}
       <Unsaved flags={[flag]} environments={affected} onOpen={onClose} />
     </ReasonDialog>
   )

@@ -66,3 +66,16 @@ export const progressTexts = {
   groups: { served: 'with the feature', control: 'without' },
   of: (part: string, all: string) => `(${part} of ${all})`,
 } as const
+
+export const metricTexts = {
+  condition: 'Stop if a Prometheus query crosses a limit (optional)',
+  otherCondition: 'Also stop if',
+  example: 'Such as checkout:error_ratio > 0.02',
+  add: 'Add another query',
+  checking: 'Checking the last hour…',
+  lastHour: 'Last hour',
+  now: (value: string) => `${value} now`,
+  limit: (op: string, limit: number) => `Stop if ${op} ${limit}`,
+  unknown: 'No metric data',
+  withoutEvents: 'To rely on Prometheus alone, clear the guard event.',
+} as const
