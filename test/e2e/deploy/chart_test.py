@@ -61,6 +61,13 @@ class ChartTest(unittest.TestCase):
                     with self.subTest(kind=kind, name=name, version=version):
                         kubernetes_validate.validate(item, version, strict=True)
 
+    def test_prometheus_headers_come_from_a_secret(self):
+        pod = rendered({"prometheusSecret": "mimir"})["StatefulSet", "flags"]["spec"]["template"]["spec"]
+        [container] = pod["containers"]
+        self.assertIn({"name": "FLAGS_PROMETHEUS_HEADERS_FILE", "value": "/prometheus/headers"}, container["env"])
+        self.assertIn({"name": "prometheus", "mountPath": "/prometheus", "readOnly": True}, container["volumeMounts"])
+        self.assertIn({"name": "prometheus", "secret": {"secretName": "mimir", "defaultMode": 0o440}}, pod["volumes"])
+
     def test_pods_keep_the_restricted_standard(self):
         """https://kubernetes.io/docs/concepts/security/pod-security-standards/#restricted"""
         pod = rendered({})["StatefulSet", "flags"]["spec"]["template"]["spec"]

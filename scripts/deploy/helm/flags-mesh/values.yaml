@@ -23,6 +23,10 @@ trustProxy: []
 # Secret with `tls.crt` and `tls.key`, for HTTPS.
 tlsSecret: ''
 
+# Secret with `headers`, such as `Authorization=Bearer TOKEN`, for the Prometheus in settings.FLAGS_PROMETHEUS_URL.
+# See docs/guides/guard-a-release.md.
+prometheusSecret: ''
+
 # ConfigMap with `ca.crt`, a certificate authority that the nodes trust for requests to identity providers and webhooks.
 # `kube-root-ca.crt` is that of the cluster.
 authorityConfigMap: ''

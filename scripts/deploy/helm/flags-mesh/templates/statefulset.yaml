@@ -11,6 +11,9 @@
 {{- $_ := set $env "FLAGS_TLS_CERT" "/tls/tls.crt" }}
 {{- $_ := set $env "FLAGS_TLS_KEY" "/tls/tls.key" }}
 {{- end }}
+{{- if .Values.prometheusSecret }}
+{{- $_ := set $env "FLAGS_PROMETHEUS_HEADERS_FILE" "/prometheus/headers" }}
+{{- end }}
 {{- if .Values.authorityConfigMap }}
 {{- $_ := set $env "NODE_EXTRA_CA_CERTS" "/authority/ca.crt" }}
 {{- end }}
@@ -113,6 +116,9 @@ spec:
             {{- if .Values.tlsSecret }}
             - { name: tls, mountPath: /tls, readOnly: true }
             {{- end }}
+            {{- if .Values.prometheusSecret }}
+            - { name: prometheus, mountPath: /prometheus, readOnly: true }
+            {{- end }}
             {{- if .Values.authorityConfigMap }}
             - { name: authority, mountPath: /authority, readOnly: true }
             {{- end }}
@@ -123,6 +129,10 @@ spec:
           secret: { secretName: {{ .Values.keysSecret | default (printf "%s-keys" .Release.Name) }}, defaultMode: 0440 }
         {{- with .Values.tlsSecret }}
         - name: tls
+          secret: { secretName: {{ . }}, defaultMode: 0440 }
+        {{- end }}
+        {{- with .Values.prometheusSecret }}
+        - name: prometheus
           secret: { secretName: {{ . }}, defaultMode: 0440 }
         {{- end }}
         {{- with .Values.authorityConfigMap }}
