@@ -20,7 +20,7 @@ const pods = 200
 
 /** Returns the documented file that begins with this comment. */
 function documented(name: string): string {
-  const page = readFileSync(join(import.meta.dirname, '../../docs/guides/experiments.md'), 'utf8')
+  const page = readFileSync(join(import.meta.dirname, '../../docs/guides/guard-a-release.md'), 'utf8')
   const block = page.split('```yaml\n').find((text) => text.startsWith(`# ${name}`)) ?? ''
   return block.slice(0, block.indexOf('```'))
 }
@@ -47,10 +47,10 @@ testWith('Prometheus and Alertmanager', isInstalled)(
   'Prometheus turns a flag off with the documented files, and only for its alert',
   async () => {
     const node = await startGuardedTestbed()
-    await node.as(adminKey, 'POST', '/flags', { key: 'fast-checkout', enabled: true })
-    const wanted = { name: 'prometheus', role: 'alert', alert: { flag: 'fast-checkout' }, environments: ['production'] }
+    await node.as(adminKey, 'POST', '/flags', { key: 'checkout', enabled: true })
+    const wanted = { name: 'prometheus', role: 'alert', alert: { flag: 'checkout' }, environments: ['production'] }
     const { secret } = (await node.as(adminKey, 'POST', '/keys', wanted)).json as { readonly secret: string }
-    const flag = async () => (await node.as(adminKey, 'GET', '/flags/fast-checkout?environment=production')).json
+    const flag = async () => (await node.as(adminKey, 'GET', '/flags/checkout?environment=production')).json
     const team = await receive(() => [200])
     const teamGot = (name: string) => team.received.some(({ body }) => JSON.parse(body).groupLabels.alertname === name)
     let errorRate = 0
@@ -74,7 +74,7 @@ testWith('Prometheus and Alertmanager', isInstalled)(
     const settings = {
       global: { scrape_interval: '2s', evaluation_interval: '2s' },
       rule_files: [
-        write('rules.yml', documented('rules.yml').replace('for: 2m', 'for: 0s')),
+        write('rules.yml', documented('rules.yml').replace('for: 15s', 'for: 0s')),
         write('other.yml', other),
       ],
       scrape_configs: [{ job_name: 'checkout', static_configs: [{ targets: [service] }] }],
