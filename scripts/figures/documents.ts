@@ -11,7 +11,7 @@ import { operationsTable } from './operations.ts'
 import { latencyTable, nodeTable, peersTable } from './performance.ts'
 import { readmeFigures } from './readme.ts'
 import { crowdTable, regionsTable, scaleTable } from './scale.ts'
-import { shapesTable, sizesTable } from './shapes.ts'
+import { shapesTable, sizesTable, visitorsTable } from './shapes.ts'
 import { smallTable, wearTable } from './small.ts'
 import { stallsTable } from './stalls.ts'
 import { testedClientsTable } from './tested-clients.ts'
@@ -34,6 +34,7 @@ export const documents: readonly { readonly path: string; readonly name: string;
   { path: 'docs/reference/performance.md', name: 'stalls', text: stallsTable },
   { path: 'docs/reference/performance.md', name: 'sizes', text: sizesTable },
   { path: 'bench/details.md', name: 'shapes', text: shapesTable },
+  { path: 'bench/details.md', name: 'visitors', text: visitorsTable },
   { path: 'docs/reference/performance.md', name: 'peers', text: peersTable },
   { path: 'docs/reference/performance.md', name: 'node', text: nodeTable },
   { path: 'docs/reference/performance.md', name: 'artifacts', text: artifactsTable },

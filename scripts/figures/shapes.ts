@@ -1,4 +1,5 @@
 import shapes from '../../bench/results/shapes.json' with { type: 'json' }
+import visitors from '../../bench/results/visitors.json' with { type: 'json' }
 import { count, tableOf } from './markdown.ts'
 
 interface ShapeResult {
@@ -12,7 +13,8 @@ interface ShapeResult {
 }
 
 const results: Readonly<Record<string, ShapeResult>> = shapes.results
-const isSize = (name: string) => /^(?:bare|one|bareAll|all|plain\d+)$/.test(name)
+const isSize = (name: string) =>
+  /^(?:bare|one|five|fiveBrowser|preflight|bareAll|all|allBrowser|plain10000?)$/.test(name)
 
 /** Lists the cost of a request by its number of flags. */
 export function sizesTable(): string {
@@ -34,5 +36,13 @@ export function shapesTable(): string {
       times?.toFixed(2) ?? '',
       results[of]?.label ?? '',
     ]),
+  ])
+}
+
+export function visitorsTable(): string {
+  const { peakMbByMinute: peaks } = visitors
+  return tableOf([
+    ['Minute', ...peaks.map((_, index) => String(index + 1))],
+    [`Peak MB, with ${count(visitors.visitors)} visitors in total`, ...peaks.map(String)],
   ])
 }
