@@ -11,7 +11,7 @@ import { publish, spread, tenth } from './support/report.ts'
 /**
  * Measures the dashboard with 1,000 flags in Chromium, on one of three nodes: the time to load, the time until a change
  * on another node appears, the node's processor time for an idle page, and the tab's memory after 100,000 changes. A
- * storm is an import that changes all flags.
+ * storm is an import that changes all flags. `--storms 0` measures only loading.
  * `node bench/page.ts [--loads 10] [--changes 50] [--storms 100]`
  */
 const { values } = parseArgs({
@@ -31,6 +31,19 @@ try {
   await mesh.settle()
   const loads: { paint: number; ready: number }[] = []
   for (let i = 0; i < Number(values.loads); i++) loads.push(await load())
+  const result = {
+    gzipKb: tenth(sizeOf('.gz') / 1_000),
+    brotliKb: tenth(sizeOf('.br') / 1_000),
+    firstPaintMs: spread(loads.map(({ paint }) => paint)),
+    interactiveMs: spread(loads.map(({ ready }) => ready)),
+    ...(Number(values.storms) > 0 && (await measureOpenPage())),
+  }
+  publish('page', result)
+} finally {
+  await mesh.stop()
+}
+
+async function measureOpenPage(): Promise<object> {
   const idle = await nodeCpuPercent()
   const page = await mesh.open(0)
   await page.getByText('1,000 flags', { exact: true }).waitFor()
@@ -38,18 +51,7 @@ try {
   const changes: number[] = []
   for (let i = 0; i < Number(values.changes); i++) changes.push(await change(page, i))
   const heapMb = await heapsAround(page, Number(values.storms))
-  const result = {
-    gzipKb: tenth(sizeOf('.gz') / 1_000),
-    brotliKb: tenth(sizeOf('.br') / 1_000),
-    firstPaintMs: spread(loads.map(({ paint }) => paint)),
-    interactiveMs: spread(loads.map(({ ready }) => ready)),
-    changeMs: spread(changes),
-    nodeCpuPercent: tenth(watched - idle),
-    heapMb,
-  }
-  publish('page', result)
-} finally {
-  await mesh.stop()
+  return { changeMs: spread(changes), nodeCpuPercent: tenth(watched - idle), heapMb }
 }
 
 /** Returns the number of bytes that a browser fetches before it displays anything. */
