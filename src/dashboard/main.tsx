@@ -17,6 +17,8 @@ import { render } from 'preact'
 import { isLockedOut } from './api/client.ts'
 import { App } from './app.tsx'
 import { loadScreens } from './frame/lazy-screen.tsx'
+import { root } from './root.ts'
+import { paths } from './screens/paths.ts'
 import { follow } from './state/connection.ts'
 import { isLoaded } from './state/flags.ts'
 import { resumeSignIn } from './state/session.ts'
@@ -40,10 +42,13 @@ icon?.setAttribute('href', icon.href)
 
 if (!(await resumeSignIn())) {
   void follow()
-  void loadScreens()
+  // The flag list needs no other screen, so their code should not compete with its first render.
+  const isFlagList = [`${root}/`, paths.flags].includes(location.pathname)
+  if (!isFlagList) void loadScreens()
   await firstResponses()
   const place = document.getElementById('page') as HTMLElement
   // Preact would keep the static header next to the login.
   place.replaceChildren()
   render(<App />, place)
+  if (isFlagList) void loadScreens()
 }

@@ -9,7 +9,8 @@ export function printable(text: string): string {
   })
 }
 
-const characters = new Intl.Segmenter()
+// The annotation keeps it out of the dashboard, which would create it on every load.
+const characters = /* @__PURE__ */ new Intl.Segmenter()
 /** Characters that take two columns: pictures, and the scripts of East Asia (Unicode Standard Annex 11). */
 const wide =
   /\p{Emoji_Presentation}|\ufe0f|[\u1100-\u115f\u2e80-\u303e\u3041-\ua4cf\uac00-\ud7a3\uf900-\ufaff\ufe30-\ufe6f\uff01-\uff60\uffe0-\uffe6]|[\u{20000}-\u{3fffd}]/u

@@ -1,11 +1,14 @@
 import { texts } from '../texts.ts'
 import { ago, exactTime } from './format.ts'
 
-/** Shows a relative time, with the exact time as a tooltip, and the author of a change if given. */
+/**
+ * Shows a relative time, and the author of a change if given. The exact time in the tooltip is formatted on hover,
+ * because loading time zone names would delay the flag list.
+ */
 export function Ago({ at, by }: { readonly at: string; readonly by?: string }) {
   return (
     <>
-      <time dateTime={at} title={exactTime(at)}>
+      <time dateTime={at} onPointerEnter={({ currentTarget }) => (currentTarget.title = exactTime(at))}>
         {ago(Date.parse(at))}
       </time>
       {by && (

@@ -14,7 +14,7 @@ import { describeSegmentKey, toSharedKey } from '../../evaluation/model/override
 import { servedIn } from '../../evaluation/model/served.ts'
 import { loggedStopTexts } from '../../evaluation/model/stop.ts'
 import type { AuditEntry, Flag } from '../api/types.ts'
-import { type Difference, differences } from '../changes/lines.ts'
+import { changeWords, type Difference, differences } from '../changes/lines.ts'
 import { remedyOf } from '../changes/undo-request.ts'
 import { Button } from '../components/button.tsx'
 import { exactTime, now } from '../components/format.ts'
@@ -25,7 +25,7 @@ import { flagPath, proposalPath, segmentPath } from '../screens/paths.ts'
 import { needsApproval } from '../state/approvals.ts'
 import { members } from '../state/mesh.ts'
 import { environment, environments, flags, may, namespace, self } from '../state/scope.ts'
-import { redo, undo } from '../state/undo.ts'
+import { undoWrite } from '../state/undo.ts'
 import { texts } from '../texts.ts'
 import { DifferenceList } from './difference-list.tsx'
 import { ScopedLink } from './scoped-link.tsx'
@@ -92,6 +92,23 @@ export function Entry({ entry, showsKey, hasDetails, children }: EntryProps) {
       )}
     </li>
   )
+}
+
+/** Undoes one change and keeps later ones. Shows an error if a later change affects the same settings. */
+function undo(entry: AuditEntry): Promise<void> {
+  const { version, namespace, kind, key, at } = entry
+  return undoWrite(
+    { version, namespace, kind, key },
+    texts.undoing.reason(changeWords(entry), exactTime(at)),
+    texts.undoing.done(key),
+  )
+}
+
+/** Reapplies an overwritten change to the current version. */
+function redo(entry: AuditEntry): Promise<void> {
+  const { version, namespace, kind, key, at } = entry
+  const reason = texts.undoing.reasonAgain(changeWords(entry), exactTime(at))
+  return undoWrite({ version, namespace, kind, key, again: true }, reason, texts.undoing.doneAgain(key))
 }
 
 /** An undo cannot lift the kill switch. Only turning the flag on does. */

@@ -6,6 +6,7 @@ import type { Features, Lazy } from '../page-feature.ts'
 import { componentOf, loadedComponents } from './panels.tsx'
 
 type Screens = typeof import('../screens/other-screens.ts')
+type DialogName = 'NewFlag' | 'DeletedFlags'
 
 const coreScreens = signal<Screens | undefined>(undefined)
 
@@ -20,7 +21,7 @@ export const features: Features = {
 /** Milliseconds until the next attempt to load the other screens. */
 const retryMs = 1_000
 
-/** Loads the other screens now, because the node can stop before the user opens one. Repeats a failed request. */
+/** Loads the other screens ahead of time, because the node can stop before the user opens one. Repeats a failed request. */
 export async function loadScreens(): Promise<void> {
   const { screens, flagTabs, panels } = features
   const all = [...screens, ...screens.flatMap(({ item }) => item ?? []), ...flagTabs, ...panels]
@@ -37,10 +38,19 @@ export async function loadScreens(): Promise<void> {
 }
 
 /** Returns a component that shows gray rows, or `until`, while it is loading. */
-export function lazyScreen(screen: keyof Screens | Lazy, until: ComponentChildren = <Skeleton />): ComponentType {
+export function lazyScreen(
+  screen: Exclude<keyof Screens, DialogName> | Lazy,
+  until: ComponentChildren = <Skeleton />,
+): ComponentType {
   return () => {
     const Screen: ComponentType | undefined =
       typeof screen === 'string' ? coreScreens.value?.[screen] : componentOf(screen)
     return Screen ? <Screen /> : until
   }
+}
+
+/** Opens once it has loaded. Never use it for a dialog that turns a flag off. */
+export function LazyDialog({ name, onClose }: { readonly name: DialogName; readonly onClose: () => void }) {
+  const Dialog = coreScreens.value?.[name]
+  return Dialog ? <Dialog onClose={onClose} /> : null
 }

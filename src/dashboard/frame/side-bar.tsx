@@ -49,15 +49,16 @@ const alwaysShown: ReadonlySet<string> = new Set(['flags', 'rollouts', 'now'])
 /** Conflicts come to light when nodes get back in sync, so it looks then, and once a minute. */
 function useConflictCheck(): void {
   const version = `${agreeing.value} ${Math.floor(now.value / 60_000)}`
-  const isCluster = (mesh.value?.members.length ?? 0) > 1
+  // The search keeps the node busy, so the flags go first.
+  const shouldCheck = isLoaded.value && (mesh.value?.members.length ?? 0) > 1
   useEffect(() => {
-    if (!isCluster) return
+    if (!shouldCheck) return
     get<Audit>('/audit', { conflict: 'true', limit: 200 }).then(
       ({ entries }) => (hasConflicts.value = entries.length > 0),
       // There may be some, and their page explains the error.
       () => (hasConflicts.value = true),
     )
-  }, [version, isCluster])
+  }, [version, shouldCheck])
 }
 
 export function SideBar() {

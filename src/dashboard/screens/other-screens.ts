@@ -1,10 +1,12 @@
-/** The screens that the page loads after the list of flags. */
+/** The screens and dialogs that the page loads after the list of flags. */
 
 export { AuditScreen } from './audit.tsx'
 export { ConflictsScreen } from './conflicts.tsx'
 export { EnvironmentsScreen } from './environments/environments.tsx'
 export { FlagScreen } from './flag/flag.tsx'
 export { SaveBar } from './flag/save-bar.tsx'
+export { DeletedFlags } from './flags/deleted-flags.tsx'
+export { NewFlag } from './flags/new-flag.tsx'
 export { ImportScreen } from './import/import.tsx'
 export { KeysScreen } from './keys/keys.tsx'
 export { MeshScreen } from './mesh/mesh.tsx'

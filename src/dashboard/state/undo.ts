@@ -1,14 +1,8 @@
 import { ask, type Issue, Problem } from '../api/client.ts'
-import type { AuditEntry } from '../api/types.ts'
-import { changeWords } from '../changes/lines.ts'
-import { exactTime } from '../components/format.ts'
 import { taskTexts } from '../texts/tasks.ts'
-import { texts } from '../texts.ts'
 import { namespace } from './scope.ts'
 import { show, showProblem, type Toast } from './toast.ts'
 import { lastWrite, write } from './writes.ts'
-
-const t = texts.undoing
 
 /** A write to undo: all of its changes, or that of one flag or segment. */
 export interface UndoRequest {
@@ -18,19 +12,6 @@ export interface UndoRequest {
   readonly key?: string
   /** Applies a change again that a concurrent one has overwritten. */
   readonly again?: boolean
-}
-
-/** Undoes one change and keeps later ones. Shows an error if a later change affects the same settings. */
-export function undo(entry: AuditEntry): Promise<void> {
-  const { version, namespace, kind, key, at } = entry
-  return undoWrite({ version, namespace, kind, key }, t.reason(changeWords(entry), exactTime(at)), t.done(key))
-}
-
-/** Reapplies an overwritten change to the current version. */
-export function redo(entry: AuditEntry): Promise<void> {
-  const { version, namespace, kind, key, at } = entry
-  const reason = t.reasonAgain(changeWords(entry), exactTime(at))
-  return undoWrite({ version, namespace, kind, key, again: true }, reason, t.doneAgain(key))
 }
 
 /** Shows the result of the last write with its progress and an Undo button. */

@@ -1,3 +1,4 @@
+import { globSync, statSync } from 'node:fs'
 import { afterAll, afterEach, beforeAll, expect, test, vi } from 'vitest'
 import { FlagsClient } from '../../../src/sdk/client.ts'
 import { accessibilityFaults } from '../../support/page/browser.ts'
@@ -240,4 +241,18 @@ test('one click saves a segment while its list of users still has the focus', as
   await page.getByText('User customer gains the feature').waitFor()
   await page.mouse.up()
   await expectServed('pilot', true, true)
+})
+
+test('the first download stays under 70 kB, and is enough to turn a flag off', async () => {
+  await mesh.call(0, 'POST', '/flags', { key: 'urgent', environments: { production: { enabled: true } } })
+  await expectServed('urgent', true, true)
+  const page = await logIn('/')
+  await page.waitForURL(/env=development/)
+  await page.route('**/later-*.js', () => {})
+  await page.reload()
+  await page.getByRole('switch', { name: /urgent.*production/ }).click()
+  await expectServed('urgent', false, false)
+  const files = globSync(`${import.meta.dirname}/../../../dist/dashboard/assets/first-*.br`)
+  expect(files).toHaveLength(2)
+  expect(files.reduce((bytes, file) => bytes + statSync(file).size, 0)).toBeLessThan(70_000)
 })
