@@ -6,8 +6,8 @@ import { sameJson } from '../../evaluation/model/values/same-json.ts'
 
 /**
  * Returns the result of a proposed change for the current definition, or null for a deletion. Keeps later changes of
- * other settings. Returns `outdated` if a protected environment differs from what the approvers saw, or if the same
- * settings changed.
+ * other settings. Returns `outdated` if the same settings changed, or if the effect on a protected environment is not
+ * the reviewed one: either exactly the same change, or none at all.
  */
 export function rebased(
   { kind, before, after }: ResourceChange,
@@ -16,12 +16,13 @@ export function rebased(
 ): object | null | 'outdated' {
   if (before === null || !held) return before === null && !held ? after : 'outdated'
   if (kind === 'segment' || after === null) return sameJson(before, held) ? after : 'outdated'
-  const isEqual = (seen: object, current: object) =>
-    protectedEnvironments.every((name) =>
-      sameJson(collectSettings(seen as FlagDefinition, name), collectSettings(current as FlagDefinition, name)),
-    )
-  if (!isEqual(before, held) || clashes(before, after, held).length > 0) return 'outdated'
+  if (clashes(before, after, held).length > 0) return 'outdated'
   const next = merged(before, after, held, new Set())
-  // The change can let an environment inherit settings of the top level, which may have changed.
-  return isEqual(after, next) ? next : 'outdated'
+  const isAsReviewed = (name: string) => {
+    const isSame = (one: object, other: object) =>
+      sameJson(collectSettings(one as FlagDefinition, name), collectSettings(other as FlagDefinition, name))
+    // `next` needs checking too, because an environment can inherit top-level settings that have changed.
+    return isSame(before, after) ? isSame(held, next) : isSame(before, held) && isSame(after, next)
+  }
+  return protectedEnvironments.every(isAsReviewed) ? next : 'outdated'
 }

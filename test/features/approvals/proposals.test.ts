@@ -379,3 +379,20 @@ test('a proposal for one user of a long segment shows the segment, not its store
   const list = await node.as(node.bob, 'GET', '/proposals')
   expect(list.json).toMatchObject({ proposals: [{ changes: [{ kind: 'segment', key: 'long' }] }] })
 })
+
+test('proposals for two protected environments can both be approved, and neither reverts the other', async () => {
+  const node = await createNode()
+  await node.as(adminKey, 'PATCH', '/flags/checkout', { environments: { staging: { enabled: false } } })
+  await node.as(adminKey, 'PUT', '/protections/staging', { approvals: 1 })
+  const rules = [{ if: { attribute: 'plan', op: 'in', values: ['free'] }, serve: { variation: 'off' } }]
+  const ids = [
+    await proposed(node, node.ada, { description: 'new', environments: { staging: { enabled: true } } }),
+    await proposed(node, node.ada, { environments: { production: { rules }, staging: { enabled: false } } }),
+  ]
+  for (const id of ids)
+    expect(await node.as(node.bob, 'POST', `/proposals/${id}/approve`)).toMatchObject({ json: { state: 'applied' } })
+  expect((await node.as(node.bob, 'GET', '/flags/checkout')).json).toMatchObject({
+    description: 'new',
+    environments: { staging: { enabled: true }, production: { rules } },
+  })
+})

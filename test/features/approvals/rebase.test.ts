@@ -26,3 +26,8 @@ test('a proposal is outdated if a protected environment differs from what the ap
   const after = flagWith({ enabled: true }, { description: 'proposed' })
   expect(applied(after, flagWith({ enabled: true }))).toBe('outdated')
 })
+
+test('a proposal is outdated if it would now reach a protected environment that it left alone', () => {
+  const after = flagWith({ enabled: false }, { enabled: !before.enabled })
+  expect(applied(after, flagWith({}))).toBe('outdated')
+})
