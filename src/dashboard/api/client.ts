@@ -116,7 +116,7 @@ export interface Options {
   readonly headers?: Readonly<Record<string, string>>
   readonly signal?: AbortSignal
   /** Called if the write requires approval, after it is proposed or applied in an emergency. */
-  readonly onProposed?: () => void
+  readonly onProposed?: (id?: string) => void
   /** Default: omit. Only `/login` uses a cookie. */
   readonly credentials?: RequestCredentials
   /** True for requests that continue after the user has left the page. */

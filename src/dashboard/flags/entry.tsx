@@ -8,12 +8,11 @@ import {
 } from '../../authoring/description/entry-text.ts'
 import { reachesEnvironment } from '../../authoring/description/reaches-environment.ts'
 import { isolated } from '../../authoring/description/words.ts'
-import { undoWithoutApprovalMs } from '../../base/limits.ts'
 import { isProduction } from '../../base/production.ts'
 import { describeSegmentKey, toSharedKey } from '../../evaluation/model/override-keys.ts'
 import { servedIn } from '../../evaluation/model/served.ts'
 import { loggedStopTexts } from '../../evaluation/model/stop.ts'
-import type { AuditEntry, Flag } from '../api/types.ts'
+import type { AuditEntry } from '../api/types.ts'
 import { changeWords, type Difference, differences } from '../changes/lines.ts'
 import { remedyOf } from '../changes/undo-request.ts'
 import { Button } from '../components/button.tsx'
@@ -22,9 +21,8 @@ import { KeyLink } from '../components/item-table.tsx'
 import { EnvironmentBadge } from '../components/reason-dialog.tsx'
 import { Ago } from '../components/time.tsx'
 import { flagPath, proposalPath, segmentPath } from '../screens/paths.ts'
-import { needsApproval } from '../state/approvals.ts'
 import { members } from '../state/mesh.ts'
-import { environment, environments, flags, may, namespace, self } from '../state/scope.ts'
+import { environment, environments, flags, may, namespace } from '../state/scope.ts'
 import { undoWrite } from '../state/undo.ts'
 import { texts } from '../texts.ts'
 import { DifferenceList } from './difference-list.tsx'
@@ -87,7 +85,7 @@ export function Entry({ entry, showsKey, hasDetails, children }: EntryProps) {
       {killedIn !== undefined && <TurnBackOn entry={entry} name={killedIn} />}
       {may('write') && remedy && (
         <Button icon="undo" onClick={() => void (remedy === 'undo' ? undo : redo)(entry)}>
-          {remedy === 'redo' ? t.redo : isUndoProposed(entry) ? texts.proposals.proposeUndo : texts.undo}
+          {remedy === 'redo' ? t.redo : texts.undo}
         </Button>
       )}
     </li>
@@ -147,12 +145,6 @@ function withReleaseJoined(changed: readonly Difference[]): readonly Difference[
   if (first?.name !== 'enabled' || second?.name !== 'fallthrough' || first.environment !== second.environment)
     return changed
   return [{ ...first, summary: `${first.summary}. ${second.summary}` }, ...others]
-}
-
-/** Authors can undo turning off a flag for some minutes. Otherwise, an undo requires approval like other changes. */
-function isUndoProposed({ kind, before, after, actor, approval, at }: AuditEntry): boolean {
-  const isRecent = actor.id === self.value?.id && !approval && now.value - Date.parse(at) < undoWithoutApprovalMs
-  return kind === 'flag' && !isRecent && needsApproval(after as Flag | null, before as Flag | null, 'indirect')
 }
 
 function grantText({ before, after }: AuditEntry): string {

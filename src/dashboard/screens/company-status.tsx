@@ -33,6 +33,7 @@ export function CompanyStatusCards() {
   const version = `${mesh.value?.ruleset.root} ${Math.floor(now.value / 60_000)}`
   const status = useResponse<CompanyStatus>('/status', {}, version)
   const open = useResponse<{ readonly proposals: readonly Proposal[] }>('/proposals', {}, version)
+  const pending = open.body?.proposals.filter(({ state }) => state === 'open' || state === 'approved')
   const stops = status.body?.stops.map((stop) => ({
     ...stop,
     path: flagPath(stop.key),
@@ -47,7 +48,7 @@ export function CompanyStatusCards() {
     <div class="statusgrid">
       <Items heading={t.stops} items={stops} problem={status.problem} />
       <Items heading={t.releases} items={releases} problem={status.problem} />
-      <Items heading={t.proposals} items={open.body?.proposals.map(itemOf)} problem={open.problem} />
+      <Items heading={t.proposals} items={pending?.map(itemOf)} problem={open.problem} />
     </div>
   )
 }

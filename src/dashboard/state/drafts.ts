@@ -19,6 +19,8 @@ import { isMine, patchFlag, takeWritten, write } from './writes.ts'
 export interface Draft {
   readonly base: Flag
   readonly mine: Flag
+  /** Called once the draft is saved, or with the proposal's ID once it is proposed. Further edits keep it. */
+  readonly onSaved?: (proposalId?: string) => void
 }
 
 /** By namespace and key, so that a draft stays when the user opens another flag. */
@@ -43,7 +45,7 @@ export function setDraft(next: Draft): void {
   const { namespace, key } = next.base
   const all = new Map(drafts.peek())
   if (sameJson(next.base, next.mine)) all.delete(`${namespace}|${key}`)
-  else all.set(`${namespace}|${key}`, next)
+  else all.set(`${namespace}|${key}`, { ...all.get(`${namespace}|${key}`), ...next })
   drafts.value = all
 }
 
@@ -114,9 +116,11 @@ effect(() => {
 })
 
 /** Keeps only the edits since `saved`, as changes of `base`. */
-function removeSaved(saved: Flag, base: Flag): void {
+function removeSaved(saved: Flag, base: Flag, proposalId?: string): void {
   const held = drafts.peek().get(`${saved.namespace}|${saved.key}`)
-  if (held) setDraft({ base, mine: merged(saved, held.mine, base, new Set()) })
+  if (!held) return
+  held.onSaved?.(proposalId)
+  setDraft({ base, mine: merged(saved, held.mine, base, new Set()), onSaved: undefined })
 }
 
 /**
@@ -125,7 +129,7 @@ function removeSaved(saved: Flag, base: Flag): void {
  */
 export async function saveDraft({ base, mine }: Draft, reason: string): Promise<void> {
   const query = { namespace: base.namespace, reason }
-  const onProposed = () => removeSaved(mine, base)
+  const onProposed = (id?: string) => removeSaved(mine, base, id)
   // The user can save before the verdict on the last edit arrives.
   const reviewed = verdict.peek()?.warnings
   const patch = createMergePatch(base, mine) as object

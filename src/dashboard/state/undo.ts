@@ -39,7 +39,9 @@ export async function undoWrite(
   done: string = taskTexts.undo.done,
 ): Promise<void> {
   try {
-    const options = { method: 'POST', query: { namespace: body.key === undefined ? undefined : at, reason }, body }
+    // Only the node knows whether an undo needs approval. If it does, the user is asked whether to propose it.
+    const query = { namespace: body.key === undefined ? undefined : at, reason, propose: undefined }
+    const options = { method: 'POST', query, body }
     const response = await write<{ readonly kept?: readonly Issue[] }>(body.key ?? '', '/undo', options)
     const kept = response.body.kept?.length ?? 0
     showWritten(kept > 0 ? `${done}. ${taskTexts.undo.kept(kept)}` : done)

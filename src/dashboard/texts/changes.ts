@@ -70,7 +70,6 @@ export const changesTexts = {
     serves: (state: string, environment: string) => `${environment} is ${state}`,
     propose: 'Propose change',
     proposed: 'Change proposed',
-    proposeUndo: 'Propose undo',
     review: 'Review',
     fromProposal: 'from a proposal',
     approvedBy: (names: readonly string[]) => `approved by ${listed(names)}`,

@@ -1,6 +1,7 @@
 import { useRef, useState } from 'preact/hooks'
 import { useLocation } from 'preact-iso/router'
 import { clashes, merged } from '../../../authoring/edits/merge-edits.ts'
+import { ask } from '../../../dashboard/api/client.ts'
 import type { Flag, Proposal } from '../../../dashboard/api/types.ts'
 import { Button } from '../../../dashboard/components/button.tsx'
 import { Card } from '../../../dashboard/components/layout.tsx'
@@ -11,6 +12,7 @@ import { flagPath } from '../../../dashboard/screens/paths.ts'
 import { protections } from '../../../dashboard/state/approvals.ts'
 import { setDraft } from '../../../dashboard/state/drafts.ts'
 import { chooseEnvironment, flags, isProduction, may, namespace, self } from '../../../dashboard/state/scope.ts'
+import { showProblem } from '../../../dashboard/state/toast.ts'
 import { listEdits } from '../model/list-edits.ts'
 import { missingApprovals } from './proposed-change.tsx'
 import { proposalTexts as t } from './texts.ts'
@@ -162,14 +164,19 @@ export function Opinion({
 
 /**
  * Opens the proposed version of a flag as a draft. If its settings have changed since, saving it opens the comparison
- * with the newer version.
+ * with the newer version. The proposal stays until the draft is saved, so discarding it loses nothing.
  */
-function ProposeAgain({ proposal: { changes, environments } }: { readonly proposal: Proposal }) {
+function ProposeAgain({ proposal: { id, author, changes, environments } }: { readonly proposal: Proposal }) {
   const { route } = useLocation()
   const edits = listEdits(changes)
   const [change] = edits
   const isOneFlag = edits.length === 1 && change?.kind === 'flag' && change.change === 'updated'
   if (!isOneFlag || change.namespace !== namespace.value) return null
+  function withdraw(newId?: string): void {
+    // Proposing the same change again returns the same proposal.
+    if (newId === id || !(author.id === self.value?.id || may('admin'))) return
+    ask(`/proposals/${id}`, { method: 'DELETE', warnings: 'toast' }).catch(showProblem)
+  }
   return (
     <Button
       look="primary wide"
@@ -181,9 +188,10 @@ function ProposeAgain({ proposal: { changes, environments } }: { readonly propos
         ) as [Flag, Flag]
         const current = flags.peek().get(key)
         const isSame = current && clashes(before, after, current).length === 0
-        setDraft(
-          isSame ? { base: current, mine: merged(before, after, current, new Set()) } : { base: before, mine: after },
-        )
+        const draft = isSame
+          ? { base: current, mine: merged(before, after, current, new Set()) }
+          : { base: before, mine: after }
+        setDraft({ ...draft, onSaved: withdraw })
         // The draft affects the protected environment, so its screen shows that one.
         if (environments[0]) chooseEnvironment(environments[0].environment)
         route(flagPath(key))
