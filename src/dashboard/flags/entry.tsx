@@ -47,7 +47,7 @@ export function Entry({ entry, showsKey, hasDetails, children }: EntryProps) {
   const linked = reached.find(isProduction) ?? reached.find((name) => name === environment.value) ?? reached[0]
   // If a write changed several environments, its summary describes the one that the link opens.
   const changed = all.toSorted((a, b) => Number(b.environment === linked) - Number(a.environment === linked))
-  const [first, ...more] = changed.length > 0 ? withReleaseJoined(changed) : scheduledSentences(entry)
+  const [first, ...more] = changed.length > 0 ? joinHeadline(changed) : scheduledSentences(entry)
   const killedIn = entry.stops?.find(({ held, action }) => held && action === 'off')?.environment
   const remedy = killedIn === undefined && remedyOf(entry)
   const isUpdate = entry.before !== null && entry.after !== null
@@ -139,12 +139,16 @@ function Reached({ names }: { readonly names: readonly string[] }) {
   )
 }
 
-/** Joins a switch and the percentages of the same environment, because a release or its stop changes both. */
-function withReleaseJoined(changed: readonly Difference[]): readonly Difference[] {
-  const [first, second, ...others] = changed
-  if (first?.name !== 'enabled' || second?.name !== 'fallthrough' || first.environment !== second.environment)
-    return changed
-  return [{ ...first, summary: `${first.summary}. ${second.summary}` }, ...others]
+/** Adds to the first change what "and 1 more" must not hide: a switch's percentages, and an experiment. */
+function joinHeadline([first, ...others]: readonly Difference[]): readonly Difference[] {
+  if (!first) return []
+  const joined = others.filter(
+    ({ name, environment }) =>
+      name === 'experiment' ||
+      (name === 'fallthrough' && first.name === 'enabled' && environment === first.environment),
+  )
+  const summary = [first, ...joined].map((one) => one.summary).join('. ')
+  return [{ ...first, summary }, ...others.filter((one) => !joined.includes(one))]
 }
 
 function grantText({ before, after }: AuditEntry): string {

@@ -2,7 +2,7 @@ import { unlinkOverrides } from '../../authoring/edits/repoint-segments.ts'
 import type { Segment, Targeting } from '../../evaluation/model/model.ts'
 import { parseOverrideKey, toSharedKey } from '../../evaluation/model/override-keys.ts'
 import { findReferencedSegments } from '../../evaluation/model/referenced-segments.ts'
-import { flagReferences } from '../../evaluation/model/references.ts'
+import { flagReferences, segmentReferences } from '../../evaluation/model/references.ts'
 import { environments, flags } from './scope.ts'
 /** Returns each segment once, under its shared key, as it applies in an environment. */
 export function applyOverrides(stored: readonly Segment[], environment: string): readonly Segment[] {
@@ -38,4 +38,11 @@ export function listDependentFlags(key: string): readonly string[] {
   return [...flags.value.values()]
     .filter((flag) => [flag, ...Object.values(flag.environments ?? {})].some(refersToIt))
     .map((flag) => flag.key)
+}
+
+/** Returns the keys of the segments that refer to a segment in any environment. */
+export function listDependentSegments(stored: readonly Segment[], key: string): readonly string[] {
+  const refersToIt = (segment: Segment) =>
+    [...segmentReferences(segment).segments.keys()].map(toSharedKey).includes(key)
+  return [...new Set(stored.filter(refersToIt).map((segment) => toSharedKey(segment.key)))]
 }

@@ -7,6 +7,7 @@ export const dataTexts = {
     segment: 'Segment',
     who: 'Members',
     usedBy: 'Used by',
+    named: (key: string) => `segment ${key}`,
     included: (count: number) => counted(count, 'included user'),
     excluded: (count: number) => counted(count, 'excluded user'),
     includedLabel: 'Included users (one key per line)',

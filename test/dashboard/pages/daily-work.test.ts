@@ -1,6 +1,8 @@
 // @module-tag heavy
 
 import { expect, test } from 'vitest'
+import { adminKey } from '../../http/access-keys.ts'
+import { createPeopleTestbed } from '../../http/signed-in.ts'
 import { createTestbed } from '../../http/testbed.ts'
 import { livePeer } from '../../support/in-memory/node-view.ts'
 import { failOnce, openPage } from './open-page.ts'
@@ -173,4 +175,24 @@ test('the next step of a rollout names production if it inherits the percentages
   const page = await openPage(node, '/ui/rollouts/checkout')
   await page.click('Next step')
   await page.text('The settings of default also apply to production.')
+})
+
+test('a segment lists the segments that use it', async () => {
+  const node = await createPeopleTestbed()
+  await node.as(adminKey, 'POST', '/segments', { key: 'staff', included: ['user-1'] })
+  await node.as(adminKey, 'POST', '/segments', { key: 'testers', if: { segment: 'staff' } })
+  const page = await openPage(node, '/ui/segments', adminKey)
+  await page.text('segment testers')
+  page.open('/ui/segments/staff')
+  await page.text(/Used by ?segment testers/)
+})
+
+test("the history names an experiment's start and end next to the other changes", async () => {
+  const node = await createPeopleTestbed()
+  const experiment = { control: 'off', events: [{ name: 'purchase', kind: 'conversion', better: 'up' }] }
+  await node.as(adminKey, 'POST', '/flags', { key: 'f', environments: { production: { enabled: false } } })
+  await node.as(adminKey, 'PATCH', '/flags/f', { experiment, environments: { production: { enabled: true } } })
+  await node.as(adminKey, 'PATCH', '/flags/f', { experiment: null, environments: { production: { enabled: false } } })
+  const page = await openPage(node, '/ui/flags/f/history?env=production', adminKey)
+  await page.text(/ off\. Ended the experiment.* on\. Started an experiment/)
 })

@@ -56,3 +56,11 @@ test('a link names the user, and the search finds any user key', async () => {
   await page.text(/1 flag in default/)
   expect(location.search).toContain('user=customer-8')
 })
+
+test("a user's variation comes with its value", async () => {
+  const node = await createPeopleTestbed()
+  const settings = { variations: { small: 10, large: 50 }, fallthrough: { variation: 'large' } }
+  await node.as(adminKey, 'POST', '/flags', { key: 'limit', type: 'number', enabled: true, ...settings })
+  const page = await openPage(node, '/ui/user?user=customer-7', node.session('ada'))
+  await page.text(/limit ?large 50/)
+})

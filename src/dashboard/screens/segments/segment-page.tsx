@@ -15,14 +15,20 @@ import { DifferenceList } from '../../flags/difference-list.tsx'
 import { ImpactPreview } from '../../flags/impact.tsx'
 import { protections } from '../../state/approvals.ts'
 import { environment, may, namespace, seesAllEnvironments } from '../../state/scope.ts'
-import { applyOverrides, listDependentFlags, listOverriding, listReached } from '../../state/segments.ts'
+import {
+  applyOverrides,
+  listDependentFlags,
+  listDependentSegments,
+  listOverriding,
+  listReached,
+} from '../../state/segments.ts'
 import { listen, saveTyped } from '../../state/shortcuts.ts'
 import { showWritten } from '../../state/undo.ts'
 import { useMoveOn } from '../../state/use-navigation.ts'
 import { write } from '../../state/writes.ts'
 import { texts } from '../../texts.ts'
 import { ConditionEditor } from '../flag/targeting/condition-editor.tsx'
-import { flagPath, paths } from '../paths.ts'
+import { flagPath, paths, segmentPath } from '../paths.ts'
 import { mergeSegments } from './merge-segments.ts'
 import { OverrideCard } from './override-card.tsx'
 import { UserList } from './user-list.tsx'
@@ -124,7 +130,7 @@ export function SegmentPage({ name, stored }: SegmentPageProps) {
           {hasOverride && applied && (
             <OverrideCard override={applied} stored={stored} isEditing={unsaved !== undefined} />
           )}
-          {name !== undefined && <UsedBy name={name} />}
+          {name !== undefined && <UsedBy name={name} stored={stored} />}
         </div>
       </div>
     </Screen>
@@ -140,17 +146,20 @@ function prefersOverride(reached: readonly string[]): boolean {
   )
 }
 
-function UsedBy({ name }: { readonly name: string }) {
-  const keys = listDependentFlags(name)
+function UsedBy({ name, stored }: { readonly name: string; readonly stored: readonly Segment[] }) {
+  const links = [
+    ...listDependentFlags(name).map((key) => ({ name: key, to: flagPath(key) })),
+    ...listDependentSegments(stored, name).map((key) => ({ name: t.named(key), to: segmentPath(key) })),
+  ]
   return (
     <Card heading={t.usedBy}>
       <ul class="body form">
-        {keys.map((key) => (
-          <li key={key}>
-            <KeyLink name={key} to={flagPath(key)} />
+        {links.map((link) => (
+          <li key={link.to}>
+            <KeyLink {...link} />
           </li>
         ))}
-        {keys.length === 0 && <li class="quiet">{texts.none}</li>}
+        {links.length === 0 && <li class="quiet">{texts.none}</li>}
       </ul>
     </Card>
   )

@@ -93,7 +93,9 @@ export function UserFlags({ found, onAdd }: UserFlagsProps) {
               missing.length > 0 ? (
                 <span class="warn-t">{t.dependsOn(missing)}</span>
               ) : (
-                <Variation flag={flag} name={now.variation ?? texts.none} />
+                <>
+                  <Variation flag={flag} name={now.variation ?? texts.none} /> <Value {...now} />
+                </>
               ),
             [t.why]: ({ flag, now, missing }) =>
               missing.length > 0 ? (
@@ -126,6 +128,20 @@ export function UserFlags({ found, onAdd }: UserFlagsProps) {
       </div>
       <div ref={end} />
     </>
+  )
+}
+
+const valueCharactersMax = 60
+
+/** Shows a variation's value, unless its name says it all. */
+function Value({ variation, value }: UserResult) {
+  const obviousName = typeof value === 'boolean' ? (value ? 'on' : 'off') : value
+  if (value === undefined || variation === obviousName) return null
+  const json = JSON.stringify(value)
+  return (
+    <code class="quiet" dir="auto" title={json}>
+      {json.length > valueCharactersMax ? `${json.slice(0, valueCharactersMax)}…` : json}
+    </code>
   )
 }
 
