@@ -1,4 +1,4 @@
-import { useId, useState } from 'preact/hooks'
+import { useId, useRef, useState } from 'preact/hooks'
 import { texts } from '../texts.ts'
 
 /** Maximum items in the preview. It states the number of further ones. */
@@ -21,18 +21,21 @@ interface ListFieldProps<Item> {
 
 /**
  * A field for typed and pasted lists. While the user types, it keeps the text and shows the items below it, because a
- * paste can be ambiguous. Applies them when the user leaves the field.
+ * paste can be ambiguous. Applies them right away, so that Save is there without leaving the field.
  */
 export function ListField<Item>({ label, items, parse, format, rows = 1, onChange }: ListFieldProps<Item>) {
   const id = useId()
   const [typed, setTyped] = useState<string>()
   // The preview stays, because a button below that moves would miss the click that leaves the field.
   const [isEdited, setEdited] = useState(false)
+  // A parser can take its types from the items, and half-typed ones would mislead it.
+  const start = useRef({ items, parse })
+  if (typed === undefined) start.current = { items, parse }
   const text = typed ?? format(items)
   const isPreviewed = isEdited && text.length <= previewedCharactersMax
-  const found = isPreviewed ? parse(text) : []
+  const found = isPreviewed ? start.current.parse(text) : []
   function apply(left: string): void {
-    const next = parse(left)
+    const next = start.current.parse(left)
     if (typeof next === 'string') return
     onChange(next)
     setTyped(undefined)
@@ -45,14 +48,19 @@ export function ListField<Item>({ label, items, parse, format, rows = 1, onChang
         class="input"
         rows={rows}
         spellcheck={false}
+        ref={(field) => field?.setCustomValidity(typeof found === 'string' ? found : '')}
         aria-invalid={typeof found === 'string'}
         aria-describedby={`${id}-items`}
         value={text}
-        onInput={(event) => {
-          setTyped(event.currentTarget.value)
+        onInput={({ currentTarget: { value } }) => {
+          setTyped(value)
           setEdited(true)
+          if (value.length > previewedCharactersMax) return
+          const next = start.current.parse(value)
+          onChange(typeof next === 'string' ? start.current.items : next)
         }}
         onChange={(event) => apply(event.currentTarget.value)}
+        onFocus={() => (start.current = { items, parse })}
         // Without a change event, the user has restored the text.
         onBlur={() => isPreviewed && typeof found !== 'string' && setTyped(undefined)}
         onPaste={(event) => {

@@ -23,7 +23,7 @@ export function listen(shortcuts: Shortcuts): () => void {
 }
 
 /**
- * Applies the text of the focused field, and clicks the Save button. Fields for lists and names otherwise apply their
+ * Applies the text of the focused field, and clicks the Save button. Fields for names otherwise apply their
  * text when the user leaves them.
  */
 export function saveTyped(): void {

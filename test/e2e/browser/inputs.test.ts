@@ -158,3 +158,29 @@ test('an error of an import names the encoding or the shape, without requests th
   await page.getByText('The document is not a JSON object.').waitFor()
   expect(await page.getByRole('alert').textContent()).not.toMatch(/GET|POST|=true/)
 })
+
+test.each(['mouse', 'keyboard'])('a list that still has the focus is saved whole by %s', async (key) => {
+  const rules = [{ if: { attribute: 'account', op: 'in', values: [7] }, serve: { variation: 'on' } }]
+  await mesh.call(0, 'POST', '/flags', { key, rules, overrides: { targetingKey: { 4: 'off', tester: 'on' } } })
+  const page = await mesh.open(0, `/ui/flags/${key}`)
+  const save = page.getByRole('button', { name: 'Save to default' })
+  async function typeAndSave(text: string): Promise<void> {
+    await page.locator('main textarea').last().fill('')
+    await page.keyboard.type(text)
+    await (key === 'mouse' ? save.click() : page.keyboard.press('Control+s'))
+  }
+  await page.getByRole('button', { name: /^If .*tester/ }).click()
+  await typeAndSave('42, 3')
+  await save.waitFor({ state: 'detached' })
+  await page.getByRole('button', { name: /If account/ }).click()
+  await typeAndSave('-8, 9')
+  await save.waitFor({ state: 'detached' })
+  const saved = await mesh.call(0, 'GET', `/flags/${key}`)
+  expect(saved.overrides).toEqual({ targetingKey: { 3: 'on', 4: 'off', 42: 'on' } })
+  expect(saved.rules).toMatchObject([{ if: { values: [-8, 9] } }])
+
+  await page.getByLabel('Operator').selectOption('gt')
+  await typeAndSave('1,234')
+  await page.locator('textarea:invalid:focus').waitFor()
+  expect(await mesh.call(0, 'GET', `/flags/${key}`)).toEqual(saved)
+})

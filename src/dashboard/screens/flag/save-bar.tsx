@@ -61,6 +61,8 @@ function Bar({ draft }: { readonly draft: Draft }) {
   const needsMerge = problem instanceof Problem && problem.status === 412
   async function save(): Promise<void> {
     if (isFlipping || choices) return
+    // The draft lacks a list that could not be parsed.
+    if (![...document.querySelectorAll('textarea')].every((field) => field.reportValidity())) return
     setSaving(true)
     setProblem(undefined)
     try {

@@ -1,7 +1,9 @@
+import { useState } from 'preact/hooks'
 import type { Piece } from '../../../../authoring/description/describe-rule.ts'
 import { subjectName } from '../../../../authoring/description/describe-rule.ts'
 import { formatList, parseList } from '../../../../base/text/list-text.ts'
 import { offOf, onOf } from '../../../../evaluation/model/served.ts'
+import { sameJson } from '../../../../evaluation/model/values/same-json.ts'
 import type { Flag, Overrides } from '../../../api/types.ts'
 import { Button, RemoveButton } from '../../../components/button.tsx'
 import { SelectField } from '../../../components/fields.tsx'
@@ -11,7 +13,6 @@ import { Sentence } from '../../../flags/sentence.tsx'
 import { texts } from '../../../texts.ts'
 import { Line } from './line.tsx'
 import { setTargeting } from './set-targeting.ts'
-import { useBlankRows } from './use-blank-rows.ts'
 
 const t = texts.targeting
 const s = texts.sentence
@@ -20,7 +21,7 @@ const namedMax = 6
 
 interface Exception {
   readonly attribute: string
-  readonly value: string
+  readonly values: readonly string[]
   readonly variation: string
 }
 
@@ -35,22 +36,17 @@ interface ExceptionsProps {
 /** Individual targets, which take precedence over rules. */
 export function Exceptions({ flag, overrides, isNew, onEmpty }: ExceptionsProps) {
   const all = Object.entries(overrides).flatMap(([attribute, values]) =>
-    Object.entries(values).map(([value, variation]): Exception => ({ attribute, value, variation })),
+    Object.entries(values).map(([value, variation]): Exception => ({ attribute, values: [value], variation })),
   )
-  const save = (next: readonly Exception[]) => {
-    const grouped: Record<string, Record<string, string>> = {}
-    for (const { attribute, value, variation } of next)
-      grouped[attribute] = { ...grouped[attribute], [value]: variation }
-    if (next.length + all.length > 0) setTargeting(flag, 'overrides', grouped)
-  }
-  const [rows, setRows] = useBlankRows(
-    all.length === 0 && isNew ? [createBlank(flag)] : all,
-    ({ value }) => value === '',
-    save,
-  )
+  // Rows stay as typed, even blank or duplicate ones, until the targets change in another way, such as by Discard.
+  const [edited, setEdited] = useState<readonly Exception[]>([])
+  const stored = all.length === 0 && isNew ? [createBlank(flag)] : all
+  const isUnchanged = (rows: readonly Exception[]) => sameJson(toOverrides(rows), toOverrides(all))
+  const rows = edited.length > 0 && isUnchanged(edited) ? edited : stored
   const set = (next: readonly Exception[]) => {
     if (next.length === 0) onEmpty()
-    setRows(next)
+    setEdited(next)
+    if (!isUnchanged(next)) setTargeting(flag, 'overrides', toOverrides(next))
   }
   if (rows.length === 0) return null
   return (
@@ -65,21 +61,28 @@ export function Exceptions({ flag, overrides, isNew, onEmpty }: ExceptionsProps)
   )
 }
 
+function toOverrides(rows: readonly Exception[]): Overrides {
+  const targets = new Map<string, Map<string, string>>()
+  for (const { attribute, values, variation } of rows)
+    for (const value of values) targets.set(attribute, (targets.get(attribute) ?? new Map()).set(value, variation))
+  return Object.fromEntries([...targets].map(([attribute, byValue]) => [attribute, Object.fromEntries(byValue)]))
+}
+
 /** Returns an individual target to start with. */
 export function firstException(flag: Flag, user: string = t.newUser): Overrides {
   return { targetingKey: { [user]: createBlank(flag).variation } }
 }
 
 function createBlank(flag: Flag): Exception {
-  return { attribute: 'targetingKey', value: '', variation: onOf(flag) || offOf(flag) }
+  return { attribute: 'targetingKey', values: [], variation: onOf(flag) || offOf(flag) }
 }
 
 function piecesOf(all: readonly Exception[]): readonly Piece[] {
-  const pieces = all.slice(0, namedMax).flatMap(({ attribute, value, variation }, index): readonly Piece[] => [
+  const pieces = all.slice(0, namedMax).flatMap(({ attribute, values, variation }, index): readonly Piece[] => [
     { kind: 'word', text: index === 0 ? s.if : s.andIf },
     { kind: 'name', text: subjectName(attribute) },
     { kind: 'word', text: s.operators.eq },
-    { kind: 'value', text: value },
+    { kind: 'value', text: values.join(', ') },
     { kind: 'word', text: s.serve },
     { kind: 'variation', text: variation },
   ])
@@ -96,12 +99,10 @@ function Editor({ flag, all, set }: EditorProps) {
   const names = Object.keys(flag.variations)
   const change = (index: number, next: Partial<Exception>) =>
     set(all.map((one, i) => (i === index ? { ...one, ...next } : one)))
-  const replace = (index: number, values: readonly string[]) =>
-    set(all.flatMap((one, i) => (i === index ? values.map((value) => ({ ...one, value })) : one)))
   const add = () => set([...all, createBlank(flag)])
   return (
     <>
-      {all.map(({ attribute, value, variation }, index) => (
+      {all.map(({ attribute, values, variation }, index) => (
         <div class="fields">
           <label class="field">
             <span>{t.attribute}</span>
@@ -109,10 +110,10 @@ function Editor({ flag, all, set }: EditorProps) {
           </label>
           <ListField
             label={t.value}
-            items={value === '' ? [] : [value]}
+            items={values}
             parse={parseList}
             format={formatList}
-            onChange={(values) => replace(index, values.length === 0 ? [''] : values)}
+            onChange={(next) => change(index, { values: next })}
           />
           <SelectField
             label={t.serve}
