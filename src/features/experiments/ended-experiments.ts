@@ -1,5 +1,7 @@
+import { wallMsOf } from '../../base/register.ts'
 import { parseRegisterKey, resourceKey } from '../../base/register-keys.ts'
 import { unrestricted } from '../../catalog/audit-log/permissions.ts'
+import { formatInstant } from '../../evaluation/compile/time/instant.ts'
 import { defaultEnvironment } from '../../evaluation/model/effective-settings.ts'
 import type { Flag } from '../../evaluation/model/model.ts'
 import { secrets } from '../../node/crypto.ts'
@@ -13,6 +15,8 @@ import type { KeptOutcomes } from './outcomes.ts'
 const saveEveryMs = 10_000
 /** How long to expect late data. Peers share theirs at least once a minute. */
 const lateDataMs = 180_000
+/** Results are queued right behind the write that ends their experiment, so few log entries can come between. */
+const replayedEntriesMax = 20
 const actor = { id: 'experiment', name: 'experiment', from: '' }
 
 type EndedExperimentsDeps = Pick<NodeServices, 'catalog' | 'logger' | 'now'>
@@ -56,6 +60,7 @@ export class EndedExperiments {
   }
 
   start(): void {
+    this.#replayLastChanges()
     this.#timer = setInterval(() => void this.#save(), saveEveryMs).unref()
     void this.#save()
   }
@@ -81,8 +86,23 @@ export class EndedExperiments {
     return hasSplit(flag, environment) ? [running, saved, ...earlier] : [saved, ...earlier]
   }
 
+  /** Finds the experiments that ended just before a crash, and whose results were not saved. */
+  #replayLastChanges(): void {
+    const { log } = this.#deps.catalog
+    for (const entry of log.query({ limit: replayedEntriesMax }).entries.toReversed()) {
+      const { kind, namespace, key, life, version } = entry
+      const before = kind === 'flag' ? (log.definitionBefore(entry) as Flag | null) : null
+      if (!before?.experiment || !life?.birth) continue
+      const [saved] = this.#results.list(namespace, key, [])
+      if (saved && Date.parse(saved.report.endedAt) >= wallMsOf(version)) continue
+      const createdAt = formatInstant(wallMsOf(life.birth))
+      this.#running.set(resourceKey('flag', namespace, key), { ...before, namespace, key, createdAt })
+      this.#noteChange(entry, wallMsOf(version))
+    }
+  }
+
   /** Returns true if the change ended an experiment. */
-  #noteChange({ namespace, key }: Pick<Flag, 'namespace' | 'key'>): boolean {
+  #noteChange({ namespace, key }: Pick<Flag, 'namespace' | 'key'>, endedMs = this.#deps.now().wallMs): boolean {
     const { ruleset } = this.#deps.catalog
     const resource = resourceKey('flag', namespace, key)
     const [before, after] = [this.#running.get(resource), ruleset.flag(namespace, key)]
@@ -95,7 +115,7 @@ export class EndedExperiments {
       const [wasSplit, isSplit] = [before, after].map((flag) => flag && hasSplit(flag, environment))
       if (newId && isSplit) this.#endings.delete(newId)
       if (before && oldId && (oldId !== newId || (wasSplit && !isSplit))) {
-        this.#endings.set(oldId, { flag: before, environment, endedMs: this.#deps.now().wallMs })
+        this.#endings.set(oldId, { flag: before, environment, endedMs })
         hasEnded = true
       }
     }

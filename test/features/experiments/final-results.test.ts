@@ -1,4 +1,5 @@
 import { expect, onTestFinished, test, vi } from 'vitest'
+import { FinalResults } from '../../../src/features/experiments/final-results.ts'
 import { Samples } from '../../../src/features/experiments/model/samples.ts'
 import { pooled } from '../../../src/features/experiments/model/stratum.ts'
 import { subjectHash } from '../../../src/features/experiments/model/subject-hash.ts'
@@ -11,7 +12,7 @@ const experiment = { control: 'off', events: [{ name: 'purchase', kind: 'convers
 async function startExperiment() {
   // Any setting gets the test a new node. A reused one would remember the experiments that other tests ended.
   const { run, beds } = await createMeshToAsk(0, { signIn: undefined })
-  const { as } = beds[0]!
+  const { as, catalog } = beds[0]!
   await as(adminKey, 'POST', '/flags', { key: 'f', enabled: true, rolloutPercentage: 50, experiment })
   async function evaluate(): Promise<void> {
     for (let i = 0; i < 20; i++) await as(adminKey, 'GET', `/flags/f/evaluate?user_id=user-${i}`)
@@ -22,6 +23,7 @@ async function startExperiment() {
   return {
     run,
     as,
+    catalog,
     evaluate,
     read,
     running,
@@ -71,4 +73,15 @@ test("a node keeps an ended comparison's subjects for an hour, so that an undo l
   expect(samples.of(comparison)?.subjects).toBe(1)
   samples.retain(new Set(), 3_600_000)
   expect(samples.of(comparison)?.subjects).toBe(0)
+})
+
+test('a run that starts over after a late undo does not replace the final results', async () => {
+  const { run, catalog } = await startExperiment()
+  await run('experiment', 'f', '--end')
+  const results = new FinalResults(catalog)
+  await expect.poll(() => results.list('default', 'f', [])).toHaveLength(1)
+  const first = results.list('default', 'f', [])[0]!
+  const since = new Date(Date.now() + 2 * 3_600_000).toISOString()
+  const second = { ...first, report: { ...first.report, since, endedAt: since, subjects: 50 } }
+  expect(results.list('default', 'f', [second])).toEqual([second, first])
 })
