@@ -46,3 +46,15 @@ test('an undo restores a deleted environment in which no flag had settings', asy
   await undoDeletion()
   expect(bed.catalog.ruleset.environment('default', 'pr')).toBe('pr')
 })
+
+test.each(['undo', 'rename'])("going back by %s does not spread default's kill switch to production", async (way) => {
+  const { send } = await createTestbed()
+  const environments = { production: { enabled: true } }
+  await send('POST', '/flags', { key: 'old', enabled: true, rolloutPercentage: 40, environments })
+  const stopped = await send('PATCH', '/flags/old?environment=default&hold=true', { enabled: false })
+  const { headers } = await send('POST', '/flags/old/rename', { to: 'new' })
+  if (way === 'undo') await send('POST', '/undo', { version: headers['flags-write'] })
+  else await send('POST', '/flags/new/rename', { to: 'old' })
+  const { fallthrough } = stopped.json as { fallthrough: object }
+  expect((await send('GET', '/flags/old')).json).toMatchObject({ enabled: false, fallthrough, environments })
+})

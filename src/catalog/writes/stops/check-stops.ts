@@ -4,6 +4,7 @@ import { FlagsError } from '../../../base/errors.ts'
 import { wallMsOf } from '../../../base/register.ts'
 import { isOnAt } from '../../../evaluation/compile/time/schedule.ts'
 import { defaultEnvironment, environmentsWith, settingsIn } from '../../../evaluation/model/effective-settings.ts'
+import { renamedTo } from '../../../evaluation/model/former-key.ts'
 import type { FlagDefinition } from '../../../evaluation/model/model.ts'
 import { canBeOn, stopText } from '../../../evaluation/model/stop.ts'
 import { sameJson } from '../../../evaluation/model/values/same-json.ts'
@@ -70,8 +71,11 @@ function applyStops(
   )
   // `default` comes first, because other environments inherit the result.
   inForce.sort((a, b) => Number(b.environment === defaultEnvironment) - Number(a.environment === defaultEnvironment))
+  // A former key has no settings of its own, so the renamed flag shows which environments are independent.
+  const newKey = renamedTo(before)
+  const current = (newKey && write.stored.flag(after.namespace, newKey)) || before
   const covered = inForce.flatMap((stop) =>
-    environmentsUnder(stop, before, after).map((name) => ({ stop, name, verdict: decideVerdict(intent, stop, name) })),
+    environmentsUnder(stop, current, after).map((name) => ({ stop, name, verdict: decideVerdict(intent, stop, name) })),
   )
   for (const { stop, name, verdict } of covered) {
     if (verdict !== 'keep') continue
