@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from 'node:util'
 import { withoutProvenance } from '../../../src/catalog/model/resource-change.ts'
+import { rightsOf } from '../../support/generators/callers.ts'
 import type { Outcome } from '../../support/generators/driver.ts'
 import { contexts } from '../../support/generators/names.ts'
 import { isRequest, type Request, type Step } from '../../support/generators/steps.ts'
@@ -76,6 +77,11 @@ function isClear(preview: Outcome): boolean {
   return preview.isDone && !fault && approvals.length === 0 && !warnings.some(({ code }) => obstacles.includes(code))
 }
 
+/** A read key may preview an import, so that a pull request's job needs no write access. */
+function isDeniedToReader({ step, outcome }: Transition): boolean {
+  return rightsOf(step.caller).role === 'read' && `${outcome.out}${outcome.err}`.includes('requires the role write')
+}
+
 function warningCodes(outcome: Outcome): readonly string[] {
   return [...new Set((reportOf(outcome).warnings ?? []).map(({ code }) => code))].sort()
 }
@@ -88,7 +94,8 @@ export function* checkPreviews(transition: Transition): Iterable<string> {
     if (dryRun && !dryRun.isDone && outcome.isDone) yield `succeeded after a failed dry run: ${dryRun.err}`
     const [printed, [cause = '']] = [`${dryRun?.out}${dryRun?.err}`, outcome.err.split('. ')]
     const isWarned = /approval|frozen/.test(printed) || (cause !== '' && printed.includes(cause))
-    if (dryRun?.isDone && !outcome.isDone && !isWarned) yield `failed after a dry run without a warning: ${outcome.err}`
+    if (dryRun?.isDone && !outcome.isDone && !isWarned && !isDeniedToReader(transition))
+      yield `failed after a dry run without a warning: ${outcome.err}`
     return
   }
   if (dryRun) yield* compare('its dry run', dryRun, transition)
@@ -124,7 +131,9 @@ export async function* checkOtherWays(transition: Transition): AsyncIterable<str
   if (world.bed.catalog.root() !== root) yield `writes again for a second job: ${repeated.out}`
 }
 
-function* compare(name: string, preview: Outcome, { world, step, outcome }: Transition): Iterable<string> {
+function* compare(name: string, preview: Outcome, transition: Transition): Iterable<string> {
+  const { world, step, outcome } = transition
+  if (isDeniedToReader(transition)) return
   const hasObstacle = warningCodes(outcome).some((code) => obstacles.includes(code))
   if (isClear(preview) !== (outcome.isDone && !hasObstacle))
     yield `has another status than ${name}: ${outcome.out.slice(0, 400)} and ${preview.out.slice(0, 400)}`

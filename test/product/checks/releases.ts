@@ -1,4 +1,4 @@
-import { findRelease, percentageOf } from '../../../src/authoring/releases/plan.ts'
+import { findRelease, percentageOf, splitSchedule } from '../../../src/authoring/releases/plan.ts'
 import { rolloutIn, servedIn } from '../../../src/evaluation/model/served.ts'
 import { describeStep } from '../../support/generators/steps.ts'
 import type { State } from '../state.ts'
@@ -10,11 +10,13 @@ const reached = new WeakMap<World, Map<string, number>>()
 
 function* listReleases({ served, atMs }: State) {
   for (const [place, { flag, environment }] of served) {
-    const release = findRelease(rolloutIn(flag, environment))
+    const rollout = rolloutIn(flag, environment)
+    const release = findRelease(rollout)
     const { enabled, weights } = servedIn(flag, environment, atMs)
-    if (!release || !enabled) continue
+    if (!rollout || !release || !enabled) continue
     const id = JSON.stringify([flag.namespace, release.percentages, release.dates])
-    yield { place, id, percentage: percentageOf(weights, release.variation) }
+    const hasPlannedSteps = rollout.waitingSteps !== undefined || splitSchedule(rollout, release).own.length > 0
+    yield { place, id, percentage: percentageOf(weights, release.variation), hasPlannedSteps }
   }
 }
 
@@ -22,10 +24,13 @@ function* listReleases({ served, atMs }: State) {
 export function* checkReleaseShares({ world, step, before, after }: Transition): Iterable<string> {
   const highest = reached.getOrInsert(world, new Map())
   const asksForMore = /release|rollout|percentage/i.test(describeStep(step))
+  const isCopy = 'argv' in step && step.argv.slice(0, 2).includes('copy')
   for (const state of [before, after])
-    for (const { place, id, percentage } of listReleases(state)) {
+    for (const { place, id, percentage, hasPlannedSteps } of listReleases(state)) {
       const known = highest.get(id) ?? percentage
-      if (state === after && percentage > known && !asksForMore)
+      // A copy asks for the source's percentage. It cancels the steps, and only the plan stays on record.
+      const isReplaced = isCopy && !hasPlannedSteps
+      if (state === after && percentage > known && !asksForMore && !isReplaced)
         yield `advances a release: ${place} from ${known}% to ${percentage}%`
       highest.set(id, Math.max(known, percentage))
     }
