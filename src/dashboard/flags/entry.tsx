@@ -8,13 +8,12 @@ import {
 } from '../../authoring/description/entry-text.ts'
 import { reachesEnvironment } from '../../authoring/description/reaches-environment.ts'
 import { isolated } from '../../authoring/description/words.ts'
-import { undoWithoutApprovalMs } from '../../base/limits.ts'
 import { isProduction } from '../../base/production.ts'
 import { describeSegmentKey, toSharedKey } from '../../evaluation/model/override-keys.ts'
 import { servedIn } from '../../evaluation/model/served.ts'
 import { loggedStopTexts } from '../../evaluation/model/stop.ts'
-import type { AuditEntry, Flag } from '../api/types.ts'
-import { type Difference, differences } from '../changes/lines.ts'
+import type { AuditEntry } from '../api/types.ts'
+import { changeWords, type Difference, differences } from '../changes/lines.ts'
 import { remedyOf } from '../changes/undo-request.ts'
 import { Button } from '../components/button.tsx'
 import { exactTime, now } from '../components/format.ts'
@@ -22,10 +21,9 @@ import { KeyLink } from '../components/item-table.tsx'
 import { EnvironmentBadge } from '../components/reason-dialog.tsx'
 import { Ago } from '../components/time.tsx'
 import { flagPath, proposalPath, segmentPath } from '../screens/paths.ts'
-import { needsApproval } from '../state/approvals.ts'
 import { members } from '../state/mesh.ts'
-import { environment, environments, flags, may, namespace, self } from '../state/scope.ts'
-import { redo, undo } from '../state/undo.ts'
+import { environment, environments, flags, may, namespace } from '../state/scope.ts'
+import { undoWrite } from '../state/undo.ts'
 import { texts } from '../texts.ts'
 import { DifferenceList } from './difference-list.tsx'
 import { ScopedLink } from './scoped-link.tsx'
@@ -49,7 +47,7 @@ export function Entry({ entry, showsKey, hasDetails, children }: EntryProps) {
   const linked = reached.find(isProduction) ?? reached.find((name) => name === environment.value) ?? reached[0]
   // If a write changed several environments, its summary describes the one that the link opens.
   const changed = all.toSorted((a, b) => Number(b.environment === linked) - Number(a.environment === linked))
-  const [first, ...more] = changed.length > 0 ? withReleaseJoined(changed) : scheduledSentences(entry)
+  const [first, ...more] = changed.length > 0 ? joinHeadline(changed) : scheduledSentences(entry)
   const killedIn = entry.stops?.find(({ held, action }) => held && action === 'off')?.environment
   const remedy = killedIn === undefined && remedyOf(entry)
   const isUpdate = entry.before !== null && entry.after !== null
@@ -87,11 +85,28 @@ export function Entry({ entry, showsKey, hasDetails, children }: EntryProps) {
       {killedIn !== undefined && <TurnBackOn entry={entry} name={killedIn} />}
       {may('write') && remedy && (
         <Button icon="undo" onClick={() => void (remedy === 'undo' ? undo : redo)(entry)}>
-          {remedy === 'redo' ? t.redo : isUndoProposed(entry) ? texts.proposals.proposeUndo : texts.undo}
+          {remedy === 'redo' ? t.redo : texts.undo}
         </Button>
       )}
     </li>
   )
+}
+
+/** Undoes one change and keeps later ones. Shows an error if a later change affects the same settings. */
+function undo(entry: AuditEntry): Promise<void> {
+  const { version, namespace, kind, key, at } = entry
+  return undoWrite(
+    { version, namespace, kind, key },
+    texts.undoing.reason(changeWords(entry), exactTime(at)),
+    texts.undoing.done(key),
+  )
+}
+
+/** Reapplies an overwritten change to the current version. */
+function redo(entry: AuditEntry): Promise<void> {
+  const { version, namespace, kind, key, at } = entry
+  const reason = texts.undoing.reasonAgain(changeWords(entry), exactTime(at))
+  return undoWrite({ version, namespace, kind, key, again: true }, reason, texts.undoing.doneAgain(key))
 }
 
 /** An undo cannot lift the kill switch. Only turning the flag on does. */
@@ -124,18 +139,16 @@ function Reached({ names }: { readonly names: readonly string[] }) {
   )
 }
 
-/** Joins a switch and the percentages of the same environment, because a release or its stop changes both. */
-function withReleaseJoined(changed: readonly Difference[]): readonly Difference[] {
-  const [first, second, ...others] = changed
-  if (first?.name !== 'enabled' || second?.name !== 'fallthrough' || first.environment !== second.environment)
-    return changed
-  return [{ ...first, summary: `${first.summary}. ${second.summary}` }, ...others]
-}
-
-/** Authors can undo turning off a flag for some minutes. Otherwise, an undo requires approval like other changes. */
-function isUndoProposed({ kind, before, after, actor, approval, at }: AuditEntry): boolean {
-  const isRecent = actor.id === self.value?.id && !approval && now.value - Date.parse(at) < undoWithoutApprovalMs
-  return kind === 'flag' && !isRecent && needsApproval(after as Flag | null, before as Flag | null, 'indirect')
+/** Adds to the first change what "and 1 more" must not hide: a switch's percentages, and an experiment. */
+function joinHeadline([first, ...others]: readonly Difference[]): readonly Difference[] {
+  if (!first) return []
+  const joined = others.filter(
+    ({ name, environment }) =>
+      name === 'experiment' ||
+      (name === 'fallthrough' && first.name === 'enabled' && environment === first.environment),
+  )
+  const summary = [first, ...joined].map((one) => one.summary).join('. ')
+  return [{ ...first, summary }, ...others.filter((one) => !joined.includes(one))]
 }
 
 function grantText({ before, after }: AuditEntry): string {
