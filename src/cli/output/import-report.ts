@@ -169,9 +169,8 @@ function listPaths(before: object, after: object): readonly string[] {
 /** Does the same in sentences. Details follow if a sentence lacks one, because people approve what they read. */
 function listSentences(before: object, after: object): readonly string[] {
   return summarizeChanges(before, after, { atMs: clusterNow(), time: utcTime, lineTime: String }).flatMap((changed) => {
-    const { name, environment, summary, removed, added } = changed
-    const isComplete =
-      name === 'enabled' || [...removed, ...added].every((line) => summary.includes(line.replace(/^\d+\. /, '')))
+    const { environment, summary, removed, added } = changed
+    const isComplete = [...removed, ...added].every((line) => summary.includes(line.replace(/^\d+\. /, '')))
     const line = `    ${printable(environment ? `[${environment}] ${summary}` : summary)}`
     return isComplete && !summary.includes('…') ? [line] : [line, ...listDetails(changed)]
   })
