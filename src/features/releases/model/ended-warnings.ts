@@ -43,7 +43,7 @@ function lostParts(
   const losesSteps = first && !takesLastStep && !(next && hasStepsLeft(next, nowMs))
   const losesGuards = running.rollout.guards && !next?.guards
   return [
-    ...(losesSteps ? [next?.release ? 'its remaining steps until you resume it' : 'its remaining steps'] : []),
+    ...(losesSteps ? [next?.release ? 'its remaining steps (until you resume it)' : 'its remaining steps'] : []),
     ...(losesGuards ? ['its guards'] : []),
   ]
 }
