@@ -5,7 +5,7 @@ import { Script } from 'node:vm'
 import { crc32 } from 'node:zlib'
 
 /**
- * Loads the bundled program with the functions that the last start of a node compiled (docs/decisions, 46). Commands
+ * Loads the bundled program with the functions that the last start of a node compiled (docs/decisions, 48). Commands
  * and Node.js versions that `main.ts` rejects use the loader of Node.js, as does a node whose stack traces need source
  * maps.
  */

@@ -191,7 +191,7 @@ export function markConflicts(entries: readonly LogEntry[]): LogEntry[] {
   })
 }
 
-/** Returns the changes to a generation that another node had already deleted and recreated (decision 5). */
+/** Returns the changes to a generation that another node had already deleted and recreated (decision 74). */
 function ofEndedLives(entries: readonly LogEntry[]): ReadonlySet<LogEntry> {
   const late = new Set<LogEntry>()
   let ended = ''
