@@ -31,8 +31,9 @@ export interface ChangedSetting {
 const storedTime: TimeText = (at) => at
 
 /**
- * Describes the difference between two versions of a flag or segment. Null is a missing one. Two different changes of a
- * definition have different descriptions. Compares missing settings of an environment with those that it inherits.
+ * Describes the difference between two versions of a flag or segment, where null means that it does not exist.
+ * Different changes never get the same description. An environment's unset settings are compared by their inherited
+ * values.
  */
 export function describeChanges(
   before: object | null,

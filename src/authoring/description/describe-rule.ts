@@ -9,7 +9,7 @@ import { percentText, subjectsText } from './settings-text.ts'
 import { nameText, valueText } from './value-text.ts'
 import { capitalized, counted } from './words.ts'
 
-/** A part of a sentence. The page highlights all but plain words. */
+/** A part of a sentence. The dashboard highlights everything except plain words. */
 export interface Piece {
   readonly kind: 'word' | 'name' | 'value' | 'variation'
   readonly text: string
@@ -38,8 +38,8 @@ const separate = (lists: readonly (readonly Piece[])[], glue: string) =>
   lists.flatMap((pieces, index) => (index === 0 ? pieces : [...words(glue), ...pieces]))
 
 /**
- * Puts a rule into words. `former` is the rule that it replaces: the sentence only counts the values that long lists of
- * both have in common.
+ * Puts a rule into words. `former` is the rule that it replaces. In long lists, values that both rules share are
+ * counted rather than listed.
  */
 export function describeRule(rule: Rule, style: SentenceStyle, former?: Rule): readonly Piece[] {
   const { id, description, if: condition, serve, ...rest } = rule
@@ -133,7 +133,7 @@ function describeComparison(
   return [subject, ...words(describeOperator(op)), ...separate(own, ','), ...words(cased + restText(rest))]
 }
 
-/** Returns the words of an operator that compares with this number of values. */
+/** Returns an operator's wording for this number of values. */
 export function describeOperator(op: string, values = 1): string {
   if (op === 'eq' && values > 1) return operatorWords.in
   return Object.hasOwn(operatorWords, op) ? operatorWords[op as keyof typeof operatorWords] : nameText(op)

@@ -9,7 +9,7 @@ import { describeSettings } from './settings-text.ts'
 import { summarizeChanges } from './summarize-changes.ts'
 import { counted } from './words.ts'
 
-/** The parts of an entry of the audit log that say what happened. */
+/** The fields of an audit log entry that say what happened. */
 export interface LoggedChange {
   readonly kind: string
   readonly namespace?: string | undefined
@@ -50,7 +50,7 @@ export function changeVerb({ change, beforeVersion, after }: LoggedChange): stri
   return after === null ? verbs.deleted : beforeVersion === null ? 'restored' : verbs.rolledBack
 }
 
-/** Names what has happened to a proposal, of which the log knows only that it was changed or deleted. */
+/** Names what happened to a proposal. The log itself only records that it was changed or deleted. */
 export function proposalVerb(entry: LoggedChange): string {
   if (entry.change === 'deleted') return entry.approval ? 'applied' : 'withdrawn'
   const { agrees } = (entry.after ?? {}) as LoggedProposal
@@ -69,7 +69,7 @@ export function listChangedKeys(changes: readonly { readonly key: string }[]): r
   return [...new Set([...keys.filter(parseOverrideKey), ...keys].map(toSharedKey))]
 }
 
-/** Returns the environment of an entry about its approvals, its freeze or its existence. Undefined for others. */
+/** Returns the environment whose protection, freeze or existence an entry changes, or undefined for other entries. */
 export function environmentOfEntry({ kind, namespace, key }: LoggedChange): string | undefined {
   // The key of a setting of a namespace is that namespace.
   return (kind === 'protection' || kind === 'environment') && namespace ? key : undefined
@@ -93,7 +93,7 @@ export function environmentSentence(entry: LoggedChange, time: TimeText): string
   return former.approvals === undefined ? `A restriction of ${place} ended` : `${place} no longer requires approval`
 }
 
-/** Describes what a step of a schedule has changed, by environment. Returns none for other entries. */
+/** Describes what a scheduled step changed in each environment. Empty for other entries. */
 export function scheduledSentences(entry: LoggedChange & { readonly version: string; readonly at: string }) {
   if (entry.kind !== 'flag' || entry.version !== entry.beforeVersion || !entry.after) return []
   const flag = entry.after as FlagDefinition
@@ -104,7 +104,7 @@ export function scheduledSentences(entry: LoggedChange & { readonly version: str
   })
 }
 
-/** Says what an entry has changed: a text for each environment, such as `[qa] Switch: on → off`, and its stops. */
+/** Summarizes an entry's stops and its changes per environment, such as `[qa] Switch: on → off`. */
 export function entrySummaries(
   entry: LoggedChange & {
     readonly version: string

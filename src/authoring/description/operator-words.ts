@@ -1,6 +1,6 @@
 import type { Operator } from '../../evaluation/model/model.ts'
 
-/** The operators in sentences. Operators of imported flags have their own names. */
+/** How each operator reads in a sentence. Vendor operators keep their own names. */
 export const operatorWords = {
   eq: 'is',
   neq: 'is not',

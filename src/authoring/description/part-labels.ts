@@ -14,7 +14,7 @@ export function partLabel(name: string): string {
   return Object.hasOwn(labels, name) ? (labels[name] as string) : name
 }
 
-/** Names the users of the fallthrough: `Everyone else` after rules or individual targets, and otherwise `Everyone`. */
+/** Labels the fallthrough: `Everyone else` after rules or individual targets, and `Everyone` otherwise. */
 export function fallthroughLabel(flag: FlagDefinition, environment = 'default'): string {
   const { rules = [], overrides = {} } = settingsIn(flag, environment).targeting
   return rules.length + Object.keys(overrides).length > 0 ? partLabel('fallthrough') : 'Everyone'

@@ -12,8 +12,8 @@ import { counted } from './words.ts'
 const valueCharactersMax = 16
 
 /**
- * Summarizes what users get in an environment at a time: `Off`, `On for everyone`, `On for 25%`, `On: large (40)` or
- * `On: 2 rules, otherwise off`. The page, the command line and agents all use these words.
+ * Summarizes what users get in an environment at a given time: `Off`, `On for everyone`, `On for 25%`, `On: large (40)`
+ * or `On: 2 rules, otherwise off`. The dashboard, the CLI and agents all use this wording.
  */
 export function describeSettings(flag: Flag, environment: string, atMs: number): string {
   if (!servedIn(flag, environment, atMs).enabled) return 'Off'
@@ -107,7 +107,7 @@ function shareOfOn({ variations }: Pick<Flag, 'variations'>, weights: readonly W
   return weights.reduce((sum, { variation, weight }) => sum + (variations[variation] === true ? weight : 0), 0)
 }
 
-/** Adds a short value to the name of its variation. */
+/** Returns a variation's name, followed by its value if that is short. */
 export function variationText({ variations }: Pick<Flag, 'variations'>, name: string): string {
   const value = variations[name]
   const text = typeof value === 'object' || value === undefined ? '' : String(value)

@@ -5,7 +5,7 @@ import { toPercent } from '../../evaluation/model/values/percentage.ts'
 import { describeCondition, describeOperator, joinPieces, subjectName } from './describe-rule.ts'
 import { pathLabel } from './part-labels.ts'
 
-/** Describes a step of an evaluation: `country (DE) is one of DE, AT`. Returns '' if its place says everything. */
+/** Describes an evaluation step: `country (DE) is one of DE, AT`. Returns '' if `stepPlace` already says it all. */
 export function stepWords(step: Step): string {
   const { kind, subject = '', op, actual, expected, others = 0, details } = step
   const more = others > 0 ? ` and ${others} more` : ''

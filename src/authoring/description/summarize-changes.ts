@@ -20,7 +20,7 @@ import { describeShares } from './settings-text.ts'
 import { nameText } from './value-text.ts'
 import { listed } from './words.ts'
 
-/** A changed setting in the words of users. */
+/** A changed setting in plain language. */
 export interface SummarizedChange extends ChangedSetting {
   readonly label: string
   /** One or a few sentences. Only `removed` and `added` have every detail. */
@@ -40,7 +40,9 @@ export interface SummaryOptions {
 /** Lines of a part, or steps of a schedule, in a summary. */
 const summarizedMax = 3
 
-/** Summarizes each setting that differs between two versions of a flag or segment. Null is a missing one. */
+/**
+ * Summarizes each setting that differs between two versions of a flag or segment. Null means that it does not exist.
+ */
 export function summarizeChanges(
   before: object | null,
   after: object | null,

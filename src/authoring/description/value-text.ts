@@ -4,15 +4,15 @@ const invisible =
 const escaped = (text: string) => text.replace(/./gsu, (one) => `\\u{${(one.codePointAt(0) as number).toString(16)}}`)
 
 /**
- * Returns JSON in which different texts look different: it escapes invisible characters, and accents that are separate
- * characters although a common one exists.
+ * Formats JSON so that different strings never look alike. It escapes invisible characters, and combining accents that
+ * have a precomposed form.
  */
 export function valueText(value: unknown): string {
   const text = (JSON.stringify(value) ?? 'nothing').replace(invisible, escaped)
   return text === text.normalize('NFC') ? text : text.replace(/\p{M}/gu, escaped)
 }
 
-/** Returns a name as it is if it cannot be confused with the words around it. */
+/** Leaves a name unquoted unless it could be confused with the surrounding words. */
 export function nameText(name: string): string {
   return /^[\p{L}\p{N}_$][\p{L}\p{N}_.:/@$+-]*$/u.test(name) && name === name.normalize('NFC') ? name : valueText(name)
 }

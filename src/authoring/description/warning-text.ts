@@ -40,7 +40,7 @@ const ownSubject = /^(?:["\d]|(?:the|there|users|nothing) )/
 /** Further places that a text names, of those with the same warning. */
 const placesNamed = 2
 
-/** Returns one text for each different message, with the places that it concerns. */
+/** Returns one line per distinct message, with the places where it applies. */
 export function warningTexts(warnings: readonly InputIssue[]): readonly string[] {
   return [...Map.groupBy(warnings, ({ message }) => message)].map(([message, found]) => {
     const [path = '', ...others] = new Set(found.map(({ path }) => path))

@@ -25,12 +25,12 @@ export function isolated(text: string): string {
   return rightToLeft.test(text) ? `\u2068${text}\u2069` : text
 }
 
-/** True for a message with its own subject. Most messages of a node continue their path: `must be a number`. */
+/** True if a message stands on its own. Most validation messages follow their path instead: `must be a number`. */
 export function isSentence(message: string): boolean {
   return /^[A-Z][a-z]+ .*\.(?: |$)/.test(message)
 }
 
-/** Ends a long text with an ellipsis. It never leaves half of a surrogate pair, which Slack rejects. */
+/** Truncates a long string with an ellipsis. Never splits a surrogate pair, which Slack would reject. */
 export function shorten(text: string, charactersMax: number): string {
   return text.length > charactersMax ? `${text.slice(0, charactersMax - 1).toWellFormed()}…` : text
 }

@@ -7,10 +7,7 @@ import { pickVariationsInEffect, restartsEvidence } from './variations-in-effect
 /** Properties that all environments share and that affect evaluations. */
 const shared = ['type', 'metadata', 'availableTo', 'experiment'] as const satisfies readonly (keyof FlagDefinition)[]
 
-/**
- * Returns the environments, of those in `known`, in which a change has an effect. Environments without settings of
- * their own inherit those of `default`.
- */
+/** Returns the `known` environments that a change affects, including those that inherit it from `default`. */
 export function environmentsAffected(
   before: FlagDefinition,
   after: FlagDefinition,

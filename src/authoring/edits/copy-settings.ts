@@ -52,8 +52,8 @@ export function copied(flag: FlagDefinition, from: string, to: string, isNew: bo
 }
 
 /**
- * Returns the first settings of a flag in a new environment: those of `from`, or off. The flag gets a switch of its own
- * there, so that later changes of `default` do not turn it on.
+ * Returns a flag's initial settings in a new environment: a copy of `from`, or off. The flag gets its own switch there,
+ * so that later changes to `default` do not turn it on.
  */
 export function firstSettings(flag: FlagDefinition, from: string | undefined): object {
   // A former key is always on, and serves what its flag serves.
@@ -63,8 +63,8 @@ export function firstSettings(flag: FlagDefinition, from: string | undefined): o
 }
 
 /**
- * Disables a flag in the environments in which flags start disabled, unless it has a switch there. A former key is
- * enabled there, because its switch-off would pass to the renamed flag.
+ * Turns a flag off in the environments where flags start off, unless it already has a switch there. A renamed flag's
+ * old key is turned on instead, because turning it off would carry over to the renamed flag.
  */
 export function withOwnSwitches(flag: FlagDefinition, startingOff: readonly string[]): FlagDefinition {
   const { environments = {} } = flag

@@ -5,8 +5,8 @@ import type { EnvironmentSettings, FlagDefinition } from '../../evaluation/model
 import { withoutUndefined } from '../../evaluation/model/values/well-formed.ts'
 
 /**
- * Adds the switch, the rules and the environments of a stored flag to a document that does not set them, for teams that
- * keep definitions in files and change these settings elsewhere.
+ * Fills in the switch, rules and environments that a document omits from the stored flag. This is for teams that keep
+ * definitions in files but change these settings elsewhere.
  */
 export function keepUnset(document: object, stored: FlagDefinition, nowMs: number): object {
   const sent = document as { readonly environments?: unknown }

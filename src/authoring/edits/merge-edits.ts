@@ -8,9 +8,7 @@ export interface Clash extends Changed {
   readonly theirs: unknown
 }
 
-/**
- * Returns the parts that both users changed since `base` with different results. The user has to select one of them.
- */
+/** Returns the parts that both users have changed differently since `base`. The user has to pick a side for each. */
 export function clashes(base: object, mine: object, theirs: object): readonly Clash[] {
   const parts = partsOf(theirs)
   return changedParts(base, mine)

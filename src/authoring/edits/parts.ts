@@ -16,13 +16,13 @@ const fixed: ReadonlySet<string> = new Set([
   'environments',
 ])
 
-/** Returns the settings of a flag by environment, or an empty object for a segment. API keys have a list of names. */
+/** Returns a flag's settings by environment, or `{}` for a segment. In an API key, this field is a list of names. */
 export function environmentsOf(document: object): Readonly<Record<string, object>> {
   const { environments } = document as { readonly environments?: unknown }
   return isObject(environments) ? (environments as Record<string, object>) : {}
 }
 
-/** Returns the parts of a flag or segment by path. Null is a missing resource. */
+/** Splits a flag or segment into its parts, keyed by path. Null means that it does not exist. */
 export function partsOf(document: object | null): Parts {
   const parts = new Map<string, unknown>()
   for (const [name, value] of Object.entries(document ?? {}))

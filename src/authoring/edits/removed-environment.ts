@@ -2,7 +2,7 @@ import { defaultEnvironment, pickTargeting, settingsIn } from '../../evaluation/
 import type { FlagDefinition } from '../../evaluation/model/model.ts'
 import { sameJson } from '../../evaluation/model/values/same-json.ts'
 
-/** The keys of the flags that change for the programs of an environment when it is removed. */
+/** The keys of the flags that change for an environment's applications when it is removed. */
 export interface RemovalEffect {
   /** Turned on or off. */
   readonly switched: readonly string[]
@@ -10,7 +10,7 @@ export interface RemovalEffect {
   readonly retargeted: readonly string[]
 }
 
-/** Returns what changes for the programs of an environment that then get the settings of `default`. */
+/** Returns what changes for an environment's applications once they fall back to `default`. */
 export function effectOfRemoval(flags: Iterable<FlagDefinition>, environment: string): RemovalEffect {
   const switched: string[] = []
   const retargeted: string[] = []

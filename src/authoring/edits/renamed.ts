@@ -1,7 +1,7 @@
 import { isObject } from '../../base/is-object.ts'
 import { assignedAttribute, assignedText } from '../../evaluation/model/existing-users.ts'
 
-/** Adds the key as the salt of all rollouts without one, which determines the variation of each user. */
+/** Pins the key as the salt of every rollout that has none, so that users keep their variation after a rename. */
 export function withSalt<T>(value: T, key: string): T {
   if (Array.isArray(value)) return value.map((one) => withSalt(one, key)) as T
   if (!isObject(value)) return value
@@ -12,7 +12,7 @@ export function withSalt<T>(value: T, key: string): T {
   return Object.fromEntries(entries)
 }
 
-/** Replaces the key in prerequisites and conditions. Stored variations of users apply under both keys. */
+/** Replaces the key in prerequisites and conditions. Users' stored variations apply under both keys. */
 export function withRenamedReferences(value: unknown, old: string, next: string): unknown {
   if (Array.isArray(value)) return value.map((one) => withRenamedReferences(one, old, next))
   if (!isObject(value)) return value

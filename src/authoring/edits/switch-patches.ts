@@ -23,7 +23,7 @@ export function environmentsWhere(
   return all.flatMap(([name, settings]) => (isObject(settings) && matches(settings) ? name : []))
 }
 
-/** Returns the kind of a write that consists of these unvalidated merge patches. */
+/** Classifies a write by its unvalidated merge patches. */
 export function kindOfPatches(patches: readonly unknown[]): 'change' | 'switch-off' | 'off-and-zero' {
   if (patches.length === 0 || patches.some((patch) => environmentsSetting(patch, false).length === 0)) return 'change'
   if (patches.every((patch) => onlyTurnsOff(patch, false))) return 'switch-off'

@@ -15,7 +15,7 @@ export function weeklyHours(rules: readonly Rule[] = []): TimeWindow | undefined
   return condition && 'not' in condition && 'during' in condition.not ? condition.not.during : undefined
 }
 
-/** Returns the rules with other weekly hours. They come first, so that they apply to all users. */
+/** Replaces the weekly hours in a list of rules. Their rule comes first, so that it applies to all users. */
 export function withWeeklyHours(
   rules: readonly Rule[] = [],
   hours: TimeWindow | undefined,

@@ -2,7 +2,7 @@ import { defaultEnvironment } from '../../evaluation/model/effective-settings.ts
 import type { EnvironmentSettings, FlagDefinition } from '../../evaluation/model/model.ts'
 import { withoutUndefined } from '../../evaluation/model/values/well-formed.ts'
 
-/** Returns the flag with own settings for an environment. An undefined property removes the setting. */
+/** Returns the flag with these settings in one environment. An undefined property removes that setting. */
 export function withSettingsIn(
   flag: FlagDefinition,
   environment: string,

@@ -107,7 +107,7 @@ export function isPause(before: Rollout, after: Rollout, variation: string, nowM
   )
 }
 
-/** Returns an equivalent rollout from a time on: with the weights of that time, and only the later steps. */
+/** Returns the rollout as of a given time, with the weights that apply then and only the later steps. */
 export function atTime(rollout: Rollout, atMs: number): Rollout {
   const later = rollout.schedule?.filter(({ at }) => Date.parse(at) > atMs)
   return withSchedule({ ...rollout, weights: weightsOf({ rollout }, atMs) }, later)

@@ -12,8 +12,8 @@ export function rolloutWarning({ coverage = bucketsCount, weights }: Rollout, at
 }
 
 /**
- * Warns about a new percentage of a fallthrough with a coverage. The write either removes the coverage, which moves
- * users, or keeps it, which reduces the percentage.
+ * Warns when a write changes the percentage of a fallthrough that has a coverage. Removing the coverage moves users,
+ * and keeping it reduces the effective percentage.
  */
 export function coverageWarnings(before: FlagDefinition, after: FlagDefinition): Warning[] {
   const own = Object.entries(after.environments ?? {}).flatMap(([name, { fallthrough }]) => (fallthrough ? name : []))

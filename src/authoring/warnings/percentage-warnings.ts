@@ -9,8 +9,8 @@ import type { Warning } from './warning.ts'
 type Settings = Partial<Pick<FlagDefinition, 'fallthrough' | 'environments'>>
 
 /**
- * Warns about the parts of a sent flag that its percentages replace. `stored` is the result, and `held` the former
- * flag. Clients that change a flag also send the fallthrough that they have read.
+ * Warns about the parts of a submitted flag that its percentage fields overwrite. `stored` is the result, and `held` is
+ * the previous version, whose fallthrough clients send back when they edit a flag.
  */
 export function percentageWarnings(sent: unknown, stored: Settings, held: Settings = {}): Warning[] {
   const document = sent as FlagDocument

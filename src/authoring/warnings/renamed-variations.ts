@@ -4,7 +4,7 @@ import { sameJson } from '../../evaluation/model/values/same-json.ts'
 import { joinPath } from '../../evaluation/model/values/well-formed.ts'
 import type { Warning } from './warning.ts'
 
-/** Returns the new names of variations that kept their value, by their old names. */
+/** Maps old variation names to new ones. A variation counts as renamed if it kept its value. */
 export function renamedVariations(
   { variations: before }: Pick<FlagDefinition, 'variations'>,
   { variations: after }: Pick<FlagDefinition, 'variations'>,
@@ -18,7 +18,7 @@ export function renamedVariations(
   return new Map(found)
 }
 
-/** Returns a definition that requires the new names of a flag's variations in its prerequisites and conditions. */
+/** Updates a definition's prerequisites and conditions to use a flag's new variation names. */
 export function withRenamed<T>(definition: T, flag: string, names: ReadonlyMap<string, string>): T {
   const renamed = (value: unknown): unknown => {
     if (Array.isArray(value)) return value.map(renamed)
@@ -34,7 +34,7 @@ export function withRenamed<T>(definition: T, flag: string, names: ReadonlyMap<s
 /** Settings whose strings name one of the flag's own variations. */
 const servingSettings = ['variation', 'offVariation', 'against', 'overrides', 'jsonLogic']
 
-/** Returns a flag whose targeting serves its own variations under their new names. */
+/** Updates a flag's own targeting to use its new variation names. */
 export function withOwnRenamed<Settings extends Targeting>(
   flag: Settings,
   names: ReadonlyMap<string, string>,
@@ -52,7 +52,7 @@ export function withOwnRenamed<Settings extends Targeting>(
   return renamed(flag, false) as Settings
 }
 
-/** Warns about flags that require variations which a flag does not have, for example after a new name. */
+/** Warns about flags that require a variation that this flag does not have, for example after a rename. */
 export function dependentWarnings(
   { key, variations }: Pick<FlagDefinition, 'key' | 'variations'>,
   dependents: readonly FlagDefinition[],

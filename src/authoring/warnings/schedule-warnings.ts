@@ -4,8 +4,8 @@ import { joinPath } from '../../evaluation/model/values/well-formed.ts'
 import type { Warning } from './warning.ts'
 
 /**
- * Returns the schedules without a coming step, because a mistyped year changes a flag immediately, and the guards that
- * can only pause such a schedule.
+ * Warns about schedules with no future step, because a mistyped year changes a flag immediately. Also warns about
+ * guards that could only pause such a schedule.
  */
 export function scheduleWarnings(flag: FlagDefinition, nowMs: number): Warning[] {
   const environments = Object.entries(flag.environments ?? {})

@@ -20,7 +20,7 @@ import { findBucket } from '../edits/rule-percentages.ts'
 import { percentageOf } from '../releases/plan.ts'
 import type { Warning } from './warning.ts'
 
-/** Warns about changed percentages that reach other users than their author probably expects. */
+/** Warns when new percentages reach different users than the author probably expects. */
 export function splitWarnings(before: FlagDefinition, after: FlagDefinition, nowMs: number): Warning[] {
   const warnings = [defaultEnvironment, ...environmentsWith(after, 'fallthrough', 'rules')].flatMap((environment) => {
     const former = settingsIn(before, environment).targeting

@@ -5,8 +5,8 @@ import { joinPath } from '../../evaluation/model/values/well-formed.ts'
 import type { Warning } from './warning.ts'
 
 /**
- * Warns that a new flag is on, but not where new flags start off. After an import from another server, all programs of
- * these environments would get the off variation.
+ * Warns that a new flag is on, except in environments where new flags start off. After an import from another vendor,
+ * every application in those environments would get the off variation.
  */
 export function startingOffWarnings(
   sent: unknown,

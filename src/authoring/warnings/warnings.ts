@@ -25,7 +25,7 @@ import type { Warning } from './warning.ts'
 
 export type { Warning }
 
-/** Returns the flags of a namespace after changes. `changed` maps keys to the new flags, and to null for a deletion. */
+/** Returns a namespace's flags with changes applied. `changed` maps each key to its new flag, or to null if deleted. */
 export function othersAfter(stored: Others, changed: ReadonlyMap<string, FlagDefinition | null>): Others {
   const environments = new Map(stored.environments)
   const count = (flag: FlagDefinition | null | undefined, by: number) => {
