@@ -8,7 +8,7 @@ export interface Now {
   readonly systemMs?: number
 }
 
-/** A better time than that of the system clock: `wallMs` at `monotonicMs`. It advances by `rate` per millisecond. */
+/** A more accurate time than the system clock's: `wallMs` at `monotonicMs`, advancing by `rate` per millisecond. */
 export interface Correction {
   readonly monotonicMs: number
   readonly wallMs: number

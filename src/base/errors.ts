@@ -1,8 +1,8 @@
 import { issuesListedMax } from './limits.ts'
 
 /**
- * All operating errors. Codes are stable, appear in `problem+json`, and map to one HTTP status. Every other error is a
- * bug and returns 500.
+ * All operational errors. Codes are stable, appear in `problem+json`, and each map to one HTTP status. Any other error
+ * is a bug and returns 500.
  */
 export const errorCatalogue = {
   MALFORMED: { status: 400, title: 'The request cannot be parsed or has the wrong shape' },
@@ -49,7 +49,7 @@ export interface InputIssue {
   readonly excess?: number
 }
 
-/** Records that a node has received from its first peer, and that it needs until it is ready. */
+/** How many records a node has received from its first peer, and how many it needs to become ready. */
 export interface Progress {
   readonly received: number
   readonly expected: number
@@ -66,7 +66,7 @@ interface ErrorDetails {
   readonly progress?: Progress | undefined
 }
 
-/** An operating error. `message` is one sentence with the solution and the effect on stored data. */
+/** An operational error. `message` says what to do next and what happened to stored data. */
 export class FlagsError extends Error {
   readonly code: ErrorCode
   /** The message without its `apiAdvice`, for the dashboard and the command line. */

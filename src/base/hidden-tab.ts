@@ -10,8 +10,8 @@ function tab(): Tab | undefined {
 }
 
 /**
- * True in a tab that the user does not see. Such a tab must not keep an event stream open: browsers open at most six
- * connections to a server over HTTP/1.1, for all tabs together, and further requests wait without a message.
+ * True in a background tab, which must not keep an event stream open. Over HTTP/1.1, all tabs share six connections per
+ * server, and further requests silently hang.
  */
 export function isHidden(): boolean {
   return tab()?.hidden === true

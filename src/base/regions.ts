@@ -12,7 +12,7 @@ export interface RegionGroup<Member> {
   readonly members: readonly Member[]
 }
 
-/** Groups members that are near each other, and keeps their order. The own region is first, then the nearest. */
+/** Groups nearby members, preserving their order. The local region comes first, followed by the nearest. */
 export function groupByRegion<Member extends Placed>(
   members: readonly Member[],
   own: Placed['region'],

@@ -4,7 +4,7 @@ export interface RegisterChange {
   readonly value: Uint8Array | null
 }
 
-/** Returns the milliseconds since 1970 of a stamp, which are its first 12 hex digits. Returns 0 for ''. */
+/** Extracts the epoch milliseconds from a stamp's first 12 hex digits. Returns 0 for ''. */
 export function wallMsOf(stamp: string): number {
   return Number.parseInt(stamp.slice(0, 12), 16) || 0
 }

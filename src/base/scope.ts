@@ -1,4 +1,4 @@
-/** The flags that a client means. */
+/** The namespace and environment that a client asks for. */
 export interface Scope {
   readonly namespace: string
   readonly environment: string

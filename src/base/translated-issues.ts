@@ -1,6 +1,6 @@
 import type { InputIssue } from './errors.ts'
 
-/** Returns an issue of a translated definition with the path of its original. */
+/** Maps an issue in a translated definition back to its path in the original document. */
 export function translatedIssue(origin: string, { path, message }: InputIssue): InputIssue {
   return { path: origin, message: path === '' ? message : `(imported as ${path}) ${message}` }
 }

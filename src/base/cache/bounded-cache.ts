@@ -4,8 +4,8 @@ interface Slot<Value> {
 }
 
 /**
- * A map with a maximum size. A full one drops the oldest entry that was not read since its last turn (the clock
- * algorithm). This approximates "least recently used", and a read moves nothing.
+ * A size-limited map with clock eviction: when full, it drops the oldest entry that has not been read since the last
+ * sweep. This approximates LRU without reordering entries on reads.
  */
 export class BoundedCache<Key, Value> {
   readonly #sizeMax: number

@@ -11,8 +11,8 @@ const kinds = { string: -1, scalar: -2, array: -3, object: -4 }
 const digits = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_'
 
 /**
- * Identifies a value of JSON with 64 bits, regardless of the order of its properties. It creates no text of the value,
- * which would take longer than a simple evaluation. The sender of a value can cause collisions.
+ * A 64-bit hash of a JSON value that ignores property order. It avoids serializing the value, which would take longer
+ * than a simple evaluation. It is not collision-resistant against the value's sender.
  */
 export function fingerprint(value: unknown): string {
   const state = { high: 1, low: 2 }

@@ -1,6 +1,6 @@
 /**
- * Returns the cause of faults in copied text, for which parsers report a wrong place or a consequence. Ends with the
- * next step.
+ * Diagnoses copy-and-paste errors, for which parsers report the wrong position or only a symptom. The message ends with
+ * what to do next.
  */
 export function likelyCause(text: string): string | undefined {
   if (/^\s*```/.test(text)) return 'it begins with ```, a Markdown code fence. Remove the lines with ```'
@@ -16,7 +16,7 @@ export function likelyCause(text: string): string | undefined {
 /** Characters of the largest text that is searched for causes. */
 const searchedMax = 1_000_000
 
-/** Also finds what JavaScript, JSON with comments and word processors allow, but JSON does not. */
+/** Like `likelyCause`, but also detects syntax from JavaScript, JSON with comments and word processors. */
 export function likelyJsonCause(text: string): string | undefined {
   if (text.length > searchedMax) return undefined
   const cause = likelyCause(text)
@@ -32,7 +32,7 @@ export function likelyJsonCause(text: string): string | undefined {
   return `${line} contains a curly quote. Replace it with "`
 }
 
-/** Returns the number of the line, from 1, that contains a position. */
+/** Returns the 1-based line number of a position. */
 export function lineAt(text: string, at: number): number {
   return text.slice(0, at).split(/\r\n?|\n/).length
 }

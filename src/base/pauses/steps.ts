@@ -1,4 +1,4 @@
-/** Long work, which yields wherever it can pause: at least about once per millisecond. */
+/** Long-running work that yields wherever it can pause, about once per millisecond or more often. */
 export type Steps<Result = void> = Iterable<unknown, Result>
 
 /** A function that runs long work with pauses. Anything can happen during a pause, such as another write. */

@@ -22,8 +22,8 @@ let isCatchingUp = false
 const waiting: (() => void)[] = []
 
 /**
- * Runs long work, and yields to the event loop after `budgetMs`. All work of a thread shares this time and takes turns,
- * so that evaluations wait no longer for ten jobs than for one. The first step runs before the function returns.
+ * Runs long work, yielding to the event loop after `budgetMs`. All jobs on a thread share this budget and take turns,
+ * so ten jobs delay evaluations no more than one does. The first step runs synchronously.
  */
 export async function yieldEvery<Result>(steps: Steps<Result>, budgetMs = sliceMs): Promise<Result> {
   const iterator = steps[Symbol.iterator]()

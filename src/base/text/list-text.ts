@@ -69,7 +69,7 @@ export function formatList(texts: readonly string[], separator = ', '): string {
   return texts.map((text) => (needsQuotes(text) ? quote(text) : text)).join(separator)
 }
 
-/** Encloses a text in quotes, so that it is an item as it is. */
+/** Quotes a string so that it parses as a single, unchanged item. */
 export function quote(text: string): string {
   return `"${text.replaceAll('"', '""')}"`
 }

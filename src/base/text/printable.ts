@@ -2,7 +2,7 @@
 const hidden = /[\p{Cc}\u061c\u200e\u200f\u2028-\u202e\u2066-\u2069]/gu
 const named: Readonly<Record<string, string>> = { '\n': '\\n', '\r': '\\r', '\t': '\\t' }
 
-/** Text of users for a terminal: what could move the cursor or pretend to be another line is written as an escape. */
+/** Makes user input safe for a terminal by escaping anything that could move the cursor or fake a new line. */
 export function printable(text: string): string {
   return text.replace(hidden, (character) => {
     return named[character] ?? `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`
@@ -15,7 +15,7 @@ const characters = /* @__PURE__ */ new Intl.Segmenter()
 const wide =
   /\p{Emoji_Presentation}|\ufe0f|[\u1100-\u115f\u2e80-\u303e\u3041-\ua4cf\uac00-\ud7a3\uf900-\ufaff\ufe30-\ufe6f\uff01-\uff60\uffe0-\uffe6]|[\u{20000}-\u{3fffd}]/u
 
-/** Columns that a text takes in a terminal. */
+/** Returns a string's width in terminal columns. */
 export function columnsOf(text: string): number {
   if (/^[\x20-\x7e]*$/.test(text)) return text.length
   return [...characters.segment(text)].reduce((sum, { segment }) => sum + (wide.test(segment) ? 2 : 1), 0)
