@@ -81,7 +81,7 @@ interface StoredChange {
 
 /**
  * Returns a function for the segments that one write changes. It identifies the other parts of the same long segment,
- * for `versionOf`, and returns undefined for an ordinary segment.
+ * for `computeVersion`, and returns undefined for an ordinary segment.
  */
 export function identifyUnchangedParts(
   changes: readonly StoredChange[],
