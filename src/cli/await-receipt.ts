@@ -42,8 +42,8 @@ export function parseTimeout(text: string): number {
 }
 
 /**
- * Waits until a change of flags is in effect everywhere, and prints where it is. `answer` is that of the change. Throws
- * CommandError after the timeout, and if a later write or a planned step reverts the switch.
+ * Waits until a flag change is in effect everywhere, and prints how far it has got. `answer` is the write's response.
+ * Throws CommandError on timeout, or if a later write or a scheduled step reverts the switch.
  */
 export async function printReceipt(
   session: Session,

@@ -2,7 +2,7 @@ import { FlagsError, type InputIssue } from '../base/errors.ts'
 import { printable } from '../base/text/printable.ts'
 import { UsageError } from '../config/option-parser.ts'
 
-/** A command failed. The message is a sentence with a solution. */
+/** A command failed. The message says what to do next. */
 export class CommandError extends Error {
   readonly exitCode: number
 
@@ -12,7 +12,7 @@ export class CommandError extends Error {
   }
 }
 
-/** A node rejected a request. The message contains the reason and each fault of the input. */
+/** A node rejected a request. The message gives the reason and lists each issue in the input. */
 export class RejectedError extends CommandError {
   readonly status: number
   readonly faults: readonly InputIssue[]
@@ -46,7 +46,7 @@ export class RejectedError extends CommandError {
     return new RejectedError(this.status, this.detail, issues, this.code)
   }
 }
-/** Returns the text for users. Unexpected errors keep their stack trace. */
+/** Formats an error for the user. Unexpected errors keep their stack trace. */
 export function explain(error: unknown): string {
   if (error instanceof CommandError || error instanceof UsageError || error instanceof FlagsError)
     return error.message.split('\n').map(printable).join('\n')

@@ -40,7 +40,7 @@ Examples:
 /** Only `help all` lists these. `environments create`, `segments set`, `audit --key` and `undo` do their tasks. */
 const secondWays = ['environment', 'segment', 'history', 'rollback']
 
-/** Replaces the list of all commands by a first screen, and adds `help`. */
+/** Replaces the full command list with a short overview, and adds `help`. */
 export function addHelp(program: Command, topics: readonly Topic[], terminal: Terminal): void {
   const listAll = program.helpInformation.bind(program)
   const names = topics.map(({ topic }) => topic).join(', ')

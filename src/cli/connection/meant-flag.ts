@@ -5,7 +5,7 @@ import type { SearchResult } from '../../schemas/overview.ts'
 import { CommandError, RejectedError } from '../command-error.ts'
 import type { ApiClient } from './api-client.ts'
 
-/** Adds the namespace that has a missing flag to its error, or else a similar key. */
+/** Extends a "flag not found" error with the namespace that has the flag, or else with a similar key. */
 export async function withMeantFlag(
   error: unknown,
   { api, namespace }: { readonly api: ApiClient; readonly namespace: string | undefined },

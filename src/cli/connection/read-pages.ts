@@ -19,7 +19,7 @@ export async function readPages<Item>(
   return found
 }
 
-/** Returns the flags with these keys, without those that cannot be read: the change itself reports why. */
+/** Fetches the flags with these keys. Skips any that cannot be read, because the write itself will report why. */
 export async function flagsNamed(
   { api, namespace }: { readonly api: ApiClient; readonly namespace: string | undefined },
   keys: readonly string[],

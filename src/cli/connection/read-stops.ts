@@ -12,7 +12,7 @@ export async function readHeldStops(session: Session, key?: string): Promise<rea
   return (await readOptional<Stops>(session, 'which flags are stopped', '/stops', queryOf(session, key)))?.stops ?? []
 }
 
-/** Does the same for commands that must not overlook a stop. Throws CommandError if the node fails. */
+/** Like `readHeldStops`, for commands that must not miss a stop. Throws CommandError if the node fails. */
 export async function requireHeldStops(session: Session, key?: string): Promise<readonly ListedStop[]> {
   return (await readAvailable<Stops>(session.api, '/stops', queryOf(session, key)))?.stops ?? []
 }
@@ -31,7 +31,7 @@ export function resumeAdvice(key: string, scope: Pick<Session, 'namespace' | 'en
   return printable(`After the fix: flags-mesh release ${key} --resume${scopeOptions(scope)}`)
 }
 
-/** Names stops on standard error, so that programs can still read the output. A guard stops only releases. */
+/** Prints stops to standard error, so that scripts can still parse the output. Guards only stop releases. */
 export function reportStops({ terminal, namespace }: Session, stops: readonly ListedStop[]): void {
   for (const stop of stops) {
     const advice =

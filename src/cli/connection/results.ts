@@ -19,7 +19,7 @@ interface FlagName {
   readonly key: string
 }
 
-/** Collects what the writes of a command have changed, and says afterwards what users now get. */
+/** Collects what a command's writes changed, and then reports what users now get. */
 export class Results {
   /** The flags that requests have named, also without changing them, and those that the node has reported. */
   readonly #asked: FlagName[] = []

@@ -20,7 +20,7 @@ export interface SessionOptions {
   readonly environment?: string
 }
 
-/** The connection of a command to the mesh and the terminal. */
+/** A command's connection to the mesh and the terminal. */
 export interface Session {
   readonly api: ApiClient
   readonly terminal: Terminal
@@ -68,17 +68,17 @@ export function addConnectionOptions(command: Command, ...scope: readonly (keyof
     .addHelpText('after', precedence)
 }
 
-/** Returns the option `--reason` of a command that writes. */
+/** Returns the `--reason` option for commands that write. */
 export function reasonOption(description = 'reason, stored in the history'): Option {
   return new Option('--reason <text>', description)
 }
 
-/** Returns the option `--yes` of a command that has no question, for existing scripts. */
+/** Returns a `--yes` option for a command that does not prompt, so that existing scripts keep working. */
 export function formerYesOption(): Option {
   return new Option('--yes', 'accepted for scripts; this command never prompts')
 }
 
-/** Returns the options with which a recommended command changes the same flags, such as ` -n shop -e production`. */
+/** Returns the options that point a suggested command at the same flags, such as ` -n shop -e production`. */
 export function scopeOptions({ namespace, environment }: Partial<Pick<Session, 'namespace' | 'environment'>>): string {
   return `${namespace ? ` -n ${namespace}` : ''}${environment ? ` -e ${environment}` : ''}`
 }
@@ -174,9 +174,9 @@ export async function yamlOf(value: unknown): Promise<string> {
 }
 
 /**
- * Converts functions that receive a session to actions of commander: `start(async (session, key: string, options:
- * Options) => …)`. Includes options of parent commands, because commander assigns shared options to the parent. Rejects
- * empty arguments, which come from missing variables.
+ * Wraps functions that take a session as Commander actions:
+ * `start(async (session, key: string, options: Options) => …)`. Includes the options of parent commands, because
+ * Commander assigns shared options to the parent. Rejects empty arguments, which come from unset variables.
  */
 export function sessionStarter(env: NodeJS.ProcessEnv, terminal: Terminal) {
   return <Given extends unknown[]>(run: (session: Session, ...given: Given) => Promise<void>) =>

@@ -9,7 +9,7 @@ export interface Document {
   readonly contentType: string
 }
 
-/** A server of another vendor, from which `import --from` reads. `Options` are the values of its own options. */
+/** A vendor's server that `import --from` can read. `Options` holds the values of its own command-line options. */
 export interface ImportSource<Options extends object = object> {
   /** The value of `--from` that selects it. The source without a name receives all other values, which are URLs. */
   readonly name?: string

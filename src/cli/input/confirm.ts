@@ -12,8 +12,8 @@ async function askOnTerminal(question: string): Promise<boolean> {
 }
 
 /**
- * Throws CommandError if the user declines. Only new commands may ask, because the scripts for existing ones can run in
- * a terminal and lack `--yes`.
+ * Throws CommandError if the user declines. Only new commands may prompt, because scripts that use existing ones can
+ * run in a terminal without `--yes`.
  */
 export async function confirmed(question: string, terminal: Terminal, yes = false): Promise<void> {
   const confirm = yes ? undefined : asker(terminal)

@@ -16,9 +16,9 @@ interface KeySources {
 }
 
 /**
- * Returns the API key for `login`, or '' if there is none. An administrator has a key in the variable, and also logs in
- * with the keys of others, so a key that is meant for this command wins. Scripts that set the variable get no question,
- * and keep their input. Throws CommandError.
+ * Returns the API key for `login`, or '' if there is none. A key passed to this command beats the environment variable,
+ * because administrators keep their own key there but also log in with others. Scripts that set the variable are not
+ * prompted, and their standard input is left alone. Throws CommandError.
  */
 export async function loginKey({ variable, request, issuer, accepts, warn }: KeySources): Promise<string> {
   const { isTTY } = process.stdin

@@ -43,8 +43,8 @@ function isVersion(value: string | undefined): boolean {
 }
 
 /**
- * Parses `country in DE,AT`, `segment KEY`, or a condition in JSON. Values in quotes are texts. If the rules of the
- * flag compare an attribute with texts only, the new values are texts too. Throws UsageError.
+ * Parses `country in DE,AT`, `segment KEY` or a JSON condition. Quoted values are strings, and so are all new values if
+ * the flag's rules only compare that attribute with strings. Throws UsageError.
  */
 export function conditionOf(text: string, rules: unknown): unknown {
   if (text.trimStart().startsWith('{')) return jsonCondition(text)
@@ -68,7 +68,7 @@ export function conditionOf(text: string, rules: unknown): unknown {
   return { attribute, op, values }
 }
 
-/** Returns warnings for probable mistakes in a valid condition, which can have another meaning. */
+/** Warns about a valid condition that probably does not mean what the user intended. */
 export function conditionMistakes(text: string, rules: unknown): string[] {
   const [name = '', typed = '', ...values] = text.trim().split(/\s+/)
   const comparison = { op: operatorOf(typed) ?? typed, known: comparedValues(rules, name) }

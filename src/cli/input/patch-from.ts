@@ -34,7 +34,7 @@ export function multipleValues(name: string): string {
   return `${name} has several values. The last one counts`
 }
 
-/** Splits `name=value`. Blanks around the sign are not part of them, if there are some on both sides. */
+/** Splits `name=value`. Spaces around the `=` are trimmed if they appear on both sides. */
 export function splitSetting(setting: string): [name: string, text: string] | undefined {
   const at = setting.indexOf('=')
   const name = setting.slice(0, at)
@@ -58,7 +58,7 @@ function put(patch: Record<string, unknown>, names: readonly string[], value: un
   return hasValue
 }
 
-/** Returns the first reading of a text that the property accepts. If there is none, the node explains the first one. */
+/** Returns the first interpretation that the property accepts. If none fits, the node reports on the first one. */
 function valueFor(names: readonly string[], text: string): unknown {
   if (/^rollout_?percentage$/i.test(names.at(-1) ?? '')) return parsePercentage(text) ?? text
   const json = parseTyped(text, 'json')
@@ -88,7 +88,7 @@ interface Typing {
 }
 
 /**
- * Parses the value of a variation. Invalid JSON is a text. Throws UsageError if it does not have the type of the flag.
+ * Parses a variation's value, treating invalid JSON as a string. Throws UsageError if it does not fit the flag's type.
  */
 export function variationValue(name: string, text: string, { type, warn }: Typing): Json {
   if (type === 'json' && /^\s*[[{]/.test(text) && parseJson(text) === undefined)

@@ -20,7 +20,7 @@ const cells: Readonly<Record<string, RegExp>> = {
 /** Rows in which the header can be, after the title and the comments of a report. */
 const headerRowsMax = 10
 
-/** Labels of the row with the sums of a report. */
+/** The labels of a report's totals row. */
 export const sumLabel = /^(?:(?:grand |sub)?totals?|summe|gesamt(?:ergebnis)?)(?: ?\(\d+\))?:?$/i
 
 /** A row that can be the header, with the names in it that can be the column of the users. */
@@ -32,8 +32,8 @@ interface Header {
 }
 
 /**
- * Returns a column of a table. Without `asked`, selects the one with a name for users. Throws UsageError if there is
- * none, or more than one.
+ * Reads a table column. Without `asked`, picks the one whose header suggests user IDs. Throws UsageError unless exactly
+ * one matches.
  */
 export function columnIn(rows: readonly string[], file: string, asked: string | undefined): Column {
   const header = headerOf(rows, asked)
@@ -89,7 +89,7 @@ function whyNoColumn({ names, matches }: Header, asked: string | undefined): str
   return `has ${matches.length === 0 ? 'no column' : 'several columns'} "${asked}". Its columns are ${known}`
 }
 
-/** Returns the cells of a row, also empty ones. */
+/** Splits a row into cells, including empty ones. */
 function cellsIn(row: string, separator: string): readonly string[] {
   // With a separator before each cell, no match is empty.
   return [...`${separator}${row}`.matchAll(cells[separator] as RegExp)].map(([, quoted, plain = '']) => {

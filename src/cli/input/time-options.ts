@@ -25,7 +25,7 @@ export function parseEarlier(text: string): string | RelativeTime {
   return parseTime(parseDuration(text) === undefined ? text : `-${text}`)
 }
 
-/** Parses the time of a later change. Throws InvalidArgumentError without a zone, because the node has its own. */
+/** Parses a future change's time. Throws InvalidArgumentError if it has no time zone, because the node's may differ. */
 export function parseLater(text: string): string | RelativeTime {
   const time = parseTime(text)
   if (typeof time === 'string' && !z.iso.datetime({ offset: true }).safeParse(time).success)

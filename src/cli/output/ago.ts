@@ -12,14 +12,14 @@ export function ago(ms: number): string {
   return `${lasting(Math.max(0, ms))} ago`
 }
 
-/** Formats the difference of a clock from another. */
+/** Formats the offset between two clocks. */
 export function clockOffset(ms: number): string {
   const text = lasting(Math.abs(ms))
   if (text === '0.0 s') return text
   return ms < 0 ? `-${text}` : `+${text}`
 }
 
-/** Formats the last evaluation, of which nodes know only the minute. */
+/** Formats the time of the last evaluation, which nodes only record to the minute. */
 export function lastEvaluated(at: string): string {
   const ms = clusterNow() - Date.parse(at)
   return ms < 60_000 ? 'in the last minute' : ago(ms)

@@ -9,7 +9,7 @@ export function timeOf(at: string | undefined): string {
   return at === undefined ? '' : ` from ${at}`
 }
 
-/** Returns a sentence about the schedule that an immediate change ends, or '' if it has no further step. */
+/** Describes the schedule that an immediate change cancels. Returns '' if no steps were left. */
 export function endedSchedule(key: string, steps: readonly { readonly at: string }[]): string {
   const next = steps.find(({ at }) => Date.parse(at) > clusterNow())
   return next ? ` This canceled the schedule for ${key}, whose next step was at ${next.at}.` : ''

@@ -3,7 +3,7 @@ import type { ApiResponse } from '../../schemas/responses.ts'
 import { utcTime } from './ago.ts'
 import { remarksOf } from './remarks.ts'
 
-/** Says what an entry of the audit log has changed, as the page does, and why. */
+/** Describes what an audit log entry changed and why, in the dashboard's wording. */
 export function entryDetails(entry: ApiResponse<'entry'>): string {
   return [entrySummaries(entry, utcTime).join('; '), remarksOf(entry)].filter(Boolean).join(' -- ')
 }

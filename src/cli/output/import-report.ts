@@ -83,7 +83,7 @@ export function sumOf(first: ImportReport, second: ImportReport): ImportReport {
   })
 }
 
-/** Returns the report without the changes of another one, which it contains. */
+/** Removes the changes in `part` from a report that includes them. */
 export function differenceOf(whole: ImportReport, part: ImportReport): ImportReport {
   const nameOf = ({ kind, namespace, key }: Change) => `${kind} ${namespace} ${key}`
   const known = new Set(part.changes?.map(nameOf))
@@ -95,8 +95,8 @@ export function differenceOf(whole: ImportReport, part: ImportReport): ImportRep
 }
 
 /**
- * Formats the impact, the changed settings, the warnings, the skipped parts and the totals. People at a terminal read
- * the words of the page. Files and pipes receive the paths of the settings, which programs read.
+ * Formats the impact, changed settings, warnings, skipped parts and totals. A terminal gets the dashboard's wording,
+ * while files and pipes get setting paths that scripts can parse.
  */
 export function describeReport(report: ImportReport, { columns }: Pick<Terminal, 'columns'>): string {
   const { flags, segments, changes = [], changesLeftOut = 0, skipped = [], warnings = [], approvals = [] } = report
@@ -136,7 +136,7 @@ function listByNamespace<Item extends Pick<Change, 'namespace'>>(
   return [...groups].flatMap(([namespace, own]) => [`namespace ${printable(namespace)}:\n`, ...own.map(describe)])
 }
 
-/** Returns the warning of a dry run about a protected environment. */
+/** Returns a dry run's warning about a protected environment. */
 export function needsApproval({ environment }: { readonly environment: string }) {
   const message = 'requires approval: apply and import propose these changes'
   return { path: joinPath('environments', environment), message }

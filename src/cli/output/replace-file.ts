@@ -16,7 +16,7 @@ interface BackupOptions {
 }
 
 /**
- * Writes a file. If it exists, replaces it when the new content is complete and on the disk, so that a full disk or a
+ * Writes a file atomically. An existing one is only replaced once the new content is fully on disk, so a full disk or a
  * lost connection never destroys an earlier backup. Throws CommandError.
  */
 export async function replaceFile(file: string, content: Content, backup?: BackupOptions): Promise<void> {

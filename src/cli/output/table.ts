@@ -21,8 +21,8 @@ export function formatList(rows: readonly (readonly string[])[], empty: string):
 }
 
 /**
- * Formats a table whose last column is long. A terminal with this number of columns shows it wrapped below its row.
- * Programs get one line for each row.
+ * Formats a table with a long last column. A terminal of this width shows that column wrapped below its row, while
+ * scripts get one line per row.
  */
 export function formatLog(rows: readonly (readonly string[])[], columns: number | undefined): string {
   if (!columns) return formatTable(rows)

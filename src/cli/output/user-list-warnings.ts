@@ -19,8 +19,8 @@ export function convertedIdWarnings(users: readonly string[]): readonly string[]
 }
 
 /**
- * Returns a warning about the lines of a report that have become users: title, header, comments and sum. `commandFor`
- * returns the command that changes the segment.
+ * Warns if a report's title, header, comments or totals were read as users. `commandFor` returns the command that fixes
+ * the segment.
  */
 export function reportLineWarnings(
   users: readonly string[],

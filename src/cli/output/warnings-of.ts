@@ -5,7 +5,7 @@ import { printable } from '../../base/text/printable.ts'
 import type { Flag } from '../../evaluation/model/model.ts'
 import { joinPath } from '../../evaluation/model/values/well-formed.ts'
 
-/** Formats the warnings of a write. With an environment, leaves out that another one exists only in this flag. */
+/** Formats a write's warnings. Given an environment, omits warnings that another one only exists in this flag. */
 export function warningsOf(response: unknown, environment?: string): string {
   const { warnings = [] } = response as { readonly warnings?: readonly Warning[] }
   const isOther = ({ code, path }: Warning) =>

@@ -118,7 +118,7 @@ function lastUseOf({ createdAt, lastUsedAt }: Pick<Key, 'createdAt' | 'lastUsedA
   return clusterNow() - Date.parse(createdAt) < countedMs ? 'never' : 'not in 90 days'
 }
 
-/** Returns a role, and whether changes with it need no approval. */
+/** Formats a role, noting whether it bypasses approvals. */
 export function roleText({
   role,
   reviewed,

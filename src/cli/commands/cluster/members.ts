@@ -35,7 +35,7 @@ export function addMemberCommands(program: Command, start: Start): void {
   )
 }
 
-/** Lists this node, then the others. With several regions, near nodes follow each other, and the nearest come first. */
+/** Lists this node first. With several regions, the others are grouped by region, nearest first. */
 function tableOf({ self, members, ruleset: { root } }: MeshResponse): string {
   const own = members.find(({ id }) => id === self.id)
   const regions = groupByRegion(

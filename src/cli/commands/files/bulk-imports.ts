@@ -24,8 +24,8 @@ export async function planParts(parts: readonly ImportPart[], post: Post, termin
 }
 
 /**
- * Imports one part after the other, when a node would accept all of them. Says after each part how to undo it, so that
- * the user can continue or return even if the command is killed.
+ * Checks that the node would accept all parts, and then imports them in order. Prints how to undo each part, so that
+ * the user can continue or roll back even if the command is killed.
  */
 export async function writeParts(parts: readonly ImportPart[], post: Post, terminal: Terminal): Promise<ImportReport> {
   const say = (text: string) => terminal.err(`${text}\n`)

@@ -259,7 +259,7 @@ function variationsIn(settings: readonly string[], warn: Warn): readonly [name: 
   return found
 }
 
-/** Returns the type of the variations with these values. Warns of texts that can be meant to have another type. */
+/** Infers the type from the variations' values. Warns about strings that may have been meant as another type. */
 function typeOf(variations: readonly [name: string, text: string][], warn: Warn): FlagType {
   // Python and PowerShell write True and False. As texts, they would give "True" to the users of a flag that is off.
   if (variations.every(([name, text]) => /^(?:on|off)$/.test(name) && /^(?:true|false)$/i.test(text))) return 'boolean'
