@@ -11,7 +11,7 @@ interface Exposure {
   readonly adminKey: string | undefined
 }
 
-/** Returns the address to bind. All addresses include IPv6 if peers use it, as in an IPv6 cluster. */
+/** Returns the address to bind. The wildcard address includes IPv6 if peers use it, as in an IPv6 cluster. */
 export function listenHost(host: string, advertise: string | null): string {
   return host === '0.0.0.0' && advertise?.includes(':') ? '::' : host
 }

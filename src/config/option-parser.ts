@@ -137,7 +137,7 @@ function isServiceLink(text: string): boolean {
   return /^(tcp|udp|sctp):\/\//.test(text)
 }
 
-/** Variables of the commands that use a node. */
+/** The environment variables of the CLI commands that talk to a node. */
 export const clientVariables = [
   'FLAGS_URL',
   'FLAGS_API_KEY',
@@ -167,7 +167,10 @@ function warningsAbout(settings: Settings, env: NodeJS.ProcessEnv): string[] {
   ]
 }
 
-/** Returns a mistake if a variable or file has a quote at only one end. It is a part of the value, as in passwords. */
+/**
+ * Warns if a variable or file has a quote at only one end. The quote stays in the value, since passwords can contain
+ * one.
+ */
 export function quoteMistake(text: string, source: string): string | undefined {
   if (source.startsWith('-') || !/^["']|["']$/.test(text)) return undefined
   return 'has a quote at only one end, which belongs to the value'

@@ -82,7 +82,9 @@ export function readNames(text: string): readonly string[] {
   return partsOf(text)
 }
 
-/** Returns a mistake for a name that no namespace has, such as `billing shop`, because its flags reach web pages. */
+/**
+ * Warns about an impossible namespace name, such as `billing shop`, because the intended flags would reach browsers.
+ */
 export function namespaceMistake(text: string): string | undefined {
   const wrong = partsOf(text).find((name) => !/^[\w.\-/:]+$/.test(name))
   return wrong === undefined
@@ -102,7 +104,7 @@ export function readKeyring(text: string): Keyring | null {
   }
 }
 
-/** `none` next to a key is for the change to the first key. Afterwards, everyone could still send writes. */
+/** Listing `none` next to a key is only for introducing the first key. If it stays, anyone can still send writes. */
 export function openMeshMistake(text: string): string | undefined {
   const keyring = readKeyring(text) ?? []
   if (!keyring.includes(null) || keyring.length === 1) return undefined

@@ -4,7 +4,7 @@ import { readPublicUrl, readWhole } from './read-values.ts'
 
 const urlWanted = 'a URL that begins with https://, or http:// on this machine'
 
-/** Sign-in of people with OpenID Connect, and tokens of CI jobs. Set all of them the same on every node. */
+/** Settings for OpenID Connect sign-in and CI job tokens. They must be the same on every node. */
 export const signInSettings = {
   signInIssuer: setting(
     { value: 'URL', help: 'OpenID Connect provider that people sign in with.' },
