@@ -3,9 +3,9 @@ import type { RegisterChange } from '../base/register.ts'
 import type { RegisterRecord } from '../crdt/register.ts'
 
 /**
- * A register with one writer: the run of one process. Its value only grows and merges only with its own older versions,
- * so a restored backup or a copied disk never counts backwards: the next start writes new registers. Readers join the
- * runs.
+ * A register with a single writer: one run of a process. Its value only grows, and only merges with its own older
+ * versions. Each start writes new registers, so a restored backup or a copied disk never makes counts go backward.
+ * Readers combine the runs.
  */
 export interface CounterRegister {
   /** The kind of counter, which determines its format and how long it is kept: see usage-collection.ts. */

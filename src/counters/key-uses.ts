@@ -11,10 +11,7 @@ const publishEveryMs = 10 * minuteMs
 /** Only the most recently used keys are published: 28 KB, which for 32 nodes is most of the budget for counters. */
 const publishedMax = 1_000
 
-/**
- * Returns the id under which `KeyUses` notes that SDKs of other servers fetch the flags of an environment, or the
- * beginning of several ids.
- */
+/** Returns the ID, or ID prefix, under which `KeyUses` records that a vendor's SDKs fetch an environment's flags. */
 export function sdkUse(...parts: readonly [format?: string, namespace?: string, environment?: string]): string {
   return ['sdk', ...parts, ...(parts.length < 3 ? [''] : [])].join('|')
 }
@@ -28,8 +25,8 @@ export function sdkReport(...parts: Parameters<typeof sdkUse>): string {
 export type KeyUseSource = () => Iterable<readonly [id: string, lastUsedMs: number]>
 
 /**
- * The last use of each API key at any node. A run publishes the keys that it has seen in one register, which lasts 90
- * days longer than the run.
+ * When each API key was last used on any node. Each process publishes the keys that it has seen in one register, which
+ * outlives it by 90 days.
  */
 export class KeyUses implements CounterSource {
   #run: RunId

@@ -8,9 +8,9 @@ import { type GetRegister, parseCounterKey } from './counter-register.ts'
 import { countsKeptMs, isCovered, sliceOf } from './evaluations/slice.ts'
 
 export const usageName = 'usage'
-/** The kind of the counters in which nodes note the messages that they have delivered to webhooks. */
+/** The counter kind under which nodes record webhook deliveries. */
 export const deliveryKind = 'hook'
-/** The kind of the subjects of experiments. They stay until their comparison ends, which empties them. */
+/** The counter kind for experiment samples. They are kept until their comparison ends, which empties them. */
 export const sampleKind = 'sample'
 
 /**

@@ -37,7 +37,7 @@ const freedShareMin = 0.05
 
 /** The cell for everything beyond all limits. Its flag is empty. */
 const others: Cell = { namespace: '', environment: '', flag: '', variation: '', reason: '' }
-/** The cell that counts the evaluations of marked flags. Earlier releases take it for `others`. */
+/** The cell that counts evaluations of marked flags. Earlier releases treat it as `others`. */
 export const markedOthers: Cell = { ...others, reason: markReason }
 
 export function markOf(namespace: string, flag: string): Cell {

@@ -23,8 +23,8 @@ const reviewEveryMs = 600_000
 export type CountSource = (wallMs: number, take: (cell: Cell, count: number) => void) => Steps
 
 /**
- * Counts evaluations of this process into slices of time. Beyond the limit of cells, it counts them together, and marks
- * their flags as used.
+ * Counts this process's evaluations in time slices. Once it runs out of cells, it counts the rest together and only
+ * marks their flags as used.
  */
 export class EvaluationCounter implements CounterSource {
   /** Wall clock at the start of the count. */

@@ -18,7 +18,7 @@ export function packedBytes(counts: number, bits: number): number {
   return Math.ceil((counts * Math.min(bits, bitsMax)) / 8)
 }
 
-/** Writes the counts one after the other, lowest bits first, and fills up the last byte. */
+/** Packs the counts back to back, lowest bits first, and pads the last byte. */
 export function writePacked(into: number[], counts: readonly number[], bits: number): void {
   let byte = 0
   let filled = 0

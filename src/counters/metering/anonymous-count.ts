@@ -1,7 +1,7 @@
 import type { Scope } from '../../base/scope.ts'
 import type { EvaluationContext } from '../../evaluation/model/model.ts'
 
-/** Requests of other servers' SDKs for browsers and apps. Plain data, so that worker threads can pass it on. */
+/** Request counts for vendors' browser and mobile SDKs. Plain data, so that worker threads can pass it on. */
 export interface AnonymousCount {
   all: number
   /** Those without a user. */

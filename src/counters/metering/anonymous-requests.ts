@@ -20,8 +20,8 @@ interface Requests extends Scope, AnonymousCount {
 }
 
 /**
- * The share of requests without a user among those of other servers' SDKs for pages and apps, at this node. A
- * percentage gives all of them the same variation, and their protocols have no place for an error.
+ * Tracks the share of this node's requests from vendors' browser and mobile SDKs that have no user. A percentage gives
+ * them all the same variation, and their protocols have no way to report an error.
  */
 export class AnonymousRequests implements AnonymousCounter {
   readonly #scopes = new BoundedCache<string, Requests>(scopesMax)
@@ -46,7 +46,7 @@ export class AnonymousRequests implements AnonymousCounter {
     }
   }
 
-  /** Warns of percentages by user in environments in which most requests have none. */
+  /** Warns about per-user percentages in environments where most requests have no user. */
   readonly warningsOf = (flag: FlagDefinition, view: { seesEnvironment(name: string): boolean }): readonly Warning[] =>
     this.#mostlyAnonymous().flatMap((requests) => {
       const { namespace, environment } = requests

@@ -126,7 +126,7 @@ export class FlagTally {
     for (const { reason, total } of this.#counts) counts[reason] += total
   }
 
-  /** Keys and families have separate places, so that many libraries do not hide a service. */
+  /** Keys and client families have separate limits, so that many libraries cannot crowd out a service. */
   #hasPlaceFor(name: string): boolean {
     const isService = name.startsWith(servicePrefix)
     let count = 0

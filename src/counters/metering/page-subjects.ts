@@ -17,8 +17,8 @@ const serverEventPrefix = 'server:'
 const hourMs = 3_600_000
 
 /**
- * Limits what visitors of a page can do to guards and bandits, which change flags. Every visitor can read the API key
- * of the page and invent users. So guards and bandits count only a few subjects per client address and hour.
+ * Limits the influence of website visitors on guards and bandits, which change flags. Any visitor can read the browser
+ * key and invent users, so only a few subjects count per client address and hour.
  */
 export class PageSubjects {
   #hour = 0

@@ -13,7 +13,7 @@ interface Requests extends Scope {
   readonly lastMs: number
 }
 
-/** Requests for environments that no flag names, such as typos. They receive the settings of `default`. */
+/** Requests for unknown environments, usually typos. They get the settings of `default`. */
 export class UnnamedEnvironments {
   readonly #ruleset: Pick<Ruleset, 'environment'>
   readonly #ofPrograms = new BoundedCache<string, Requests>(scopesMax)
