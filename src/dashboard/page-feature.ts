@@ -8,8 +8,8 @@ import type { Asked } from './state/use-response.ts'
 import type { texts } from './texts.ts'
 
 /**
- * What a feature adds to the page. The first script contains this object and its static imports, so components come
- * from `load`.
+ * What a feature adds to the dashboard. This object and its static imports end up in the entry bundle, so components
+ * come from `load`.
  */
 export interface PageFeature {
   readonly screens?: readonly FeatureScreen[]
@@ -48,14 +48,14 @@ export interface FlagProps {
   readonly flag: Flag
 }
 
-/** A tab of a flag. The tabs of features lie between History and JSON, in the order of the list. */
+/** A tab on the flag page. Feature tabs appear between History and JSON, in list order. */
 export interface FlagTab extends Lazy<FlagProps> {
   /** The last part of its URL. */
   readonly name: string
   readonly label: string
 }
 
-/** The places for panels, with the properties that their components receive. */
+/** The panel slots, and the props that each passes to its components. */
 export interface PanelProps {
   /** Next to the kill switch of a flag, and next to a rollout without a schedule. */
   readonly 'flag actions': FlagProps
@@ -79,7 +79,7 @@ export interface PanelProps {
   readonly overlay: object
 }
 
-/** A part of a screen of the core. */
+/** A panel that a feature adds to a core page. */
 export type FeaturePanel = {
   [Place in keyof PanelProps]: Lazy<PanelProps[Place]> & {
     readonly place: Place
@@ -100,7 +100,7 @@ export interface Staleness {
 
 type Loaded<T> = Omit<Asked<T>, 'again'>
 
-/** Hooks for the counts of evaluations on the screens of the core. Without them, the page shows none. */
+/** Hooks that supply evaluation counts to the core pages. Without them, no counts are shown. */
 export interface UsageSource {
   /** Returns the last day in an environment, or in all for ''. `partial` is true if some counts are missing. */
   useDay(environment: string): Loaded<Day> & { readonly partial?: true | undefined }
@@ -146,7 +146,7 @@ export interface Features {
   readonly useGuards?: UseGuards | undefined
 }
 
-/** Features import components of the core, so these receive the features from `App` instead of importing them. */
+/** Features import core components, so the core gets the features from `App` to avoid an import cycle. */
 export const FeaturesContext = createContext<Features>({ screens: [], flagTabs: [], panels: [] })
 
 export function useFeatures(): Features {

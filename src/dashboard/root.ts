@@ -1,2 +1,2 @@
-/** The path prefix of a proxy without a trailing slash, or ''. The page is at its `/` and below its `/ui`. */
+/** A reverse proxy's path prefix without a trailing slash, or ''. The dashboard is at `/` and `/ui` below it. */
 export const root = (globalThis.location?.pathname ?? '/').split(/\/ui(?:\/|$)/, 1)[0]?.replace(/\/$/, '') ?? ''

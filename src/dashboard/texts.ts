@@ -10,7 +10,10 @@ import { rulesTexts } from './texts/rules.ts'
 import { scheduleTexts } from './texts/schedule.ts'
 import { userTexts } from './texts/user.ts'
 
-/** Texts of the page, for translation. Add a text to the file of its area. Texts with variables are functions. */
+/**
+ * The dashboard's strings, collected for translation. Add new ones to their area's file. Those with variables are
+ * functions.
+ */
 export const texts = {
   ...accessTexts,
   ...changesTexts,

@@ -12,7 +12,7 @@ const temporary: readonly number[] = [429, 502, 503, 504]
 /** Minimum milliseconds until a failed request is repeated. */
 const againMs = 2_000
 
-/** An error response of the node (RFC 9457). */
+/** An error response from the node (RFC 9457). */
 export class Problem extends Error {
   readonly status: number
   readonly code: string
@@ -28,7 +28,7 @@ export class Problem extends Error {
   }
 }
 
-/** Returns the milliseconds until a failed request can succeed, or undefined if it would fail again. */
+/** Returns how many milliseconds to wait before retrying, or undefined if a retry would fail too. */
 export function retryMsOf(error: unknown): number | undefined {
   if (!(error instanceof Problem)) return againMs
   return temporary.includes(error.status) ? Math.max(againMs, error.retryAfterMs) : undefined
@@ -81,7 +81,9 @@ export interface RejectedWrite {
   readonly options: AskOptions
 }
 
-/** The code of a write that requires approval. The page proposes it, or offers to, so it shows no error. */
+/**
+ * The error code for a write that needs approval. The dashboard proposes it, or offers to, instead of showing an error.
+ */
 export const awaitsApproval = 'APPROVAL_REQUIRED'
 /** The last write that requires approval. The page offers to propose it. */
 export const rejectedWrite = signal<RejectedWrite | undefined>(undefined)
@@ -89,7 +91,7 @@ export const rejectedWrite = signal<RejectedWrite | undefined>(undefined)
 /** The data that all screens share. */
 type Shared = 'flags' | 'mesh' | 'proposals'
 
-/** The errors of the last requests for shared data. The page shows them above every screen. */
+/** The latest errors from loading shared data. The dashboard shows them at the top of every page. */
 export const notLoaded = signal<ReadonlyMap<Shared, Problem>>(new Map())
 
 /** Records the result of a request. Only a success removes an error. */

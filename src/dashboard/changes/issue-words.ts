@@ -7,7 +7,7 @@ import { taskTexts } from '../texts/tasks.ts'
 
 const t = taskTexts.faults
 
-/** Describes an issue that the node has found in a flag or in an imported file, in the words of the page. */
+/** Describes an issue that the node found in a flag or an imported file, in the dashboard's wording. */
 export function issueWords(issue: InputIssue): string {
   // Only warnings have a code.
   if ('code' in issue) return warningText(issue)
@@ -25,7 +25,7 @@ export function issueWords(issue: InputIssue): string {
 /** Warnings after a message, which covers a part of the page. */
 const warningsMax = 3
 
-/** Adds warnings to a message, and the number of further ones. */
+/** Appends the first warnings to a message, and says how many more there are. */
 export function withWarnings(text: string, warnings: readonly InputIssue[]): string {
   const more = warnings.length - warningsMax
   const shown = warnings.slice(0, warningsMax).map(issueWords)

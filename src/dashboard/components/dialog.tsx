@@ -13,8 +13,7 @@ interface DialogProps {
 }
 
 /**
- * A native dialog, which traps the focus and closes with Esc. Focuses the first field, and at the end the element that
- * had the focus before.
+ * A native dialog that traps focus and closes on Esc. It focuses the first field, and restores focus when it closes.
  */
 export function Dialog({ heading, isProduction, isWide, isPalette, onClose, children }: DialogProps) {
   const dialog = useRef<HTMLDialogElement>(null)

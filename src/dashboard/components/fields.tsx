@@ -27,7 +27,7 @@ interface TextFieldProps extends FieldProps {
   readonly children?: ComponentChildren
 }
 
-/** A text field with a label. Hints and faults are its children. */
+/** A labeled text field. Pass hints and errors as children. */
 export function TextField({ label, look = '', isCode, onText, children, ...attributes }: TextFieldProps) {
   return (
     <label class={look ? `field ${look}` : 'field'}>
@@ -53,7 +53,7 @@ interface SelectFieldProps extends FieldProps {
   readonly children?: ComponentChildren
 }
 
-/** A selection with a label. */
+/** A labeled dropdown. */
 export function SelectField({ label, look = '', options = [], onChoose, children, ...attributes }: SelectFieldProps) {
   const entries = Array.isArray(options) ? options.map((name) => [name, name]) : Object.entries(options)
   return (

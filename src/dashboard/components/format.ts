@@ -66,7 +66,7 @@ export function percent(basisPoints: number): string {
   return `${toPercent(basisPoints)}%`
 }
 
-/** Returns the first digits of a root, enough to compare two. */
+/** Returns the first digits of a root hash, enough to tell two apart. */
 export function short(root: string): string {
   return root.slice(0, 4)
 }

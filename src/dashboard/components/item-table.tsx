@@ -69,7 +69,7 @@ interface ItemTableProps<Item> extends Pick<TableProps<Item>, 'items' | 'columns
   }
 }
 
-/** A card with keys or people, which one button removes. */
+/** A card that lists keys or people, each with a button to remove it. */
 export function ItemTable<Item extends { readonly id: string }>(props: ItemTableProps<Item>): JSX.Element {
   const { heading, empty, items, columns, action } = props
   return (

@@ -10,7 +10,7 @@ function colored(part: string, index: number, parts: readonly string[]) {
   return <span class={part.startsWith('"') ? (isName ? 'name' : 'string') : 'literal'}>{part}</span>
 }
 
-/** A text area with colors and line numbers. The browser edits transparent text above a colored copy. */
+/** A text area with syntax highlighting and line numbers. The user edits transparent text over a highlighted copy. */
 export function JsonEditor({ value, ...attributes }: JSX.IntrinsicElements['textarea'] & { readonly value: string }) {
   return (
     <div class="jsoneditor mono">

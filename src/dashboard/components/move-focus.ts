@@ -52,8 +52,8 @@ export function focusFirstRow(): void {
 }
 
 /**
- * Focuses a control nearby if a click removed the focused one, such as the button of a removed condition. The keyboard
- * would otherwise continue at the top of the page.
+ * Moves focus to a nearby control when a click removes the focused one, such as a condition's Remove button. Otherwise,
+ * keyboard navigation would restart at the top of the page.
  */
 export function keepFocus(event: MouseEvent): void {
   // The page can have removed the elements from their parents already.

@@ -10,8 +10,8 @@ interface PercentFieldProps {
 }
 
 /**
- * A field for a percentage, with a decimal point or comma. Never changes the text while the user types. For other
- * texts, it shows an error and keeps the value.
+ * A percentage field that accepts a decimal point or comma, and never rewrites the text while the user types. Invalid
+ * input shows an error and leaves the value unchanged.
  */
 export function PercentField({ value, label, disabled = false, onChange }: PercentFieldProps) {
   const [typed, setTyped] = useState<string>()

@@ -51,7 +51,7 @@ export function Boundary({ children }: { readonly children: ComponentChildren })
 
 const issuesMax = 10
 
-/** Shows an error response: the faults that the node has found, or its message. */
+/** Shows an error response's issues, or else its message. */
 export function ErrorMessage({ problem }: { readonly problem: Error }) {
   if (problem instanceof Problem && problem.code === awaitsApproval) return null
   const issues = problem instanceof Problem ? problem.faults : []

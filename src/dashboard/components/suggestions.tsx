@@ -1,4 +1,4 @@
-/** The suggestions of a text field with the same id in its `list`. */
+/** Suggestions for the text field whose `list` attribute has the same ID. */
 export function Suggestions({ id, values }: { readonly id: string; readonly values: readonly string[] }) {
   return (
     <datalist id={id}>

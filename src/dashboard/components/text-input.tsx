@@ -12,7 +12,7 @@ interface TextInputProps {
   readonly onChange: (text: string) => void
 }
 
-/** Applies the text when the user leaves the field. Until then, changes by others do not replace it. */
+/** Commits its text on blur. Until then, other people's changes do not overwrite it. */
 export function TextInput({ value, isWrong, onChange, ...attributes }: TextInputProps) {
   const [typed, setTyped] = useState<string>()
   return (

@@ -3,8 +3,8 @@ import { useEffect, useRef, useState } from 'preact/hooks'
 const step = 100
 
 /**
- * Renders long lists in steps, for rows of different heights. Returns the number of rows to render, and a reference for
- * an element after them. More rows follow when that element comes into view.
+ * Renders a long list of variable-height rows incrementally. Returns the number of rows to render, and a ref for a
+ * sentinel element after them. More rows appear when the sentinel scrolls into view.
  */
 export function useGrowing(count: number) {
   const [shown, setShown] = useState(step)

@@ -7,7 +7,7 @@ globalThis.addEventListener?.('resize', () => {
   widthPx.value = innerWidth
 })
 
-/** Phones, and computers with a narrow window. Equals the width in `narrow.css`. */
+/** True on phones and in narrow windows. The breakpoint matches `narrow.css`. */
 export function isNarrow(): boolean {
   return widthPx.value <= 720
 }

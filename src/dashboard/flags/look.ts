@@ -3,8 +3,8 @@ import type { FlagDefinition } from '../api/types.ts'
 const looks = 8
 
 /**
- * Returns the look of a variation (color, shape and pattern in `tokens.css`): 1 to 8 in the order of the flag, and 0
- * from the ninth. 2, the gray ring, is reserved for the off variation.
+ * Returns a variation's style number (color, shape and pattern in `tokens.css`): 1 to 8 in the flag's order, and 0 from
+ * the ninth on. Style 2, the gray ring, is reserved for the off variation.
  */
 export function lookOf(flag: Pick<FlagDefinition, 'variations' | 'offVariation'>, variation: string): number {
   const names = Object.keys(flag.variations)

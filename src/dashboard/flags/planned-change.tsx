@@ -14,7 +14,7 @@ export interface Planned {
   readonly after?: object
 }
 
-/** Shows a planned change in the words of the history. */
+/** Shows a planned change in the same wording as the history. */
 export function PlannedChange({
   change: { kind, key, change, before, after },
   children,

@@ -28,7 +28,7 @@ interface Switching {
   readonly environment: string
 }
 
-/** The flag of the kill switch dialog. */
+/** The flag that the kill switch dialog is open for. */
 export const switchingOff = signal<Switching | undefined>(undefined)
 /** The flag that is about to be turned on, and the environments in which that has an effect. */
 const switchingOn = signal<(Switching & { readonly affected: readonly string[] }) | undefined>(undefined)

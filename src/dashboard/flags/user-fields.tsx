@@ -12,7 +12,7 @@ interface UserFieldsProps {
   readonly onChange: (user: AskedUser) => void
 }
 
-/** The fields for the key and the attributes of a user. Suggests the last users. */
+/** Fields for a user's key and attributes. Suggests recent users. */
 export function UserFields({ user, rows, onChange }: UserFieldsProps) {
   const id = useId()
   return (

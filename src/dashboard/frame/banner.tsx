@@ -9,7 +9,7 @@ import { texts } from '../texts.ts'
 
 const t = texts.banner
 
-/** Warns that the page can be outdated, because the node is isolated or not responding. */
+/** Warns that the dashboard may be out of date, because the node is isolated or not responding. */
 export function Banner() {
   const lost = lostSince.value
   const cutOff = cutOffSince.value
@@ -29,7 +29,7 @@ export function Banner() {
   )
 }
 
-/** Warns that the page can be outdated, because the node responds with errors. */
+/** Warns that the dashboard may be out of date, because requests are failing. */
 export function FailedRequests() {
   return (
     <>

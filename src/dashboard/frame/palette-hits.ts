@@ -69,7 +69,7 @@ export function segmentHits(wanted: string, segments: readonly Segment[]): reado
     .map(({ key, description }) => ({ icon: 'segments', label: key, path: segmentPath(key), note: description }))
 }
 
-/** Any text can be the key of a user. */
+/** Any search text could be a user key. */
 export function userHits(text: string): readonly Hit[] {
   const user = text.trim()
   return user === '' ? [] : [{ icon: 'user', label: user, path: userPath(user), note: texts.palette.user }]

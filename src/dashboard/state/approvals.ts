@@ -6,18 +6,15 @@ import { canBeOn } from '../../evaluation/model/stop.ts'
 import type { FlagDefinition } from '../api/types.ts'
 import { texts } from '../texts.ts'
 
-/**
- * The protected environments of the namespace, each with the number of people who must approve a change. The feature
- * approvals loads them.
- */
+/** The namespace's protected environments and how many approvals each needs. The approvals feature loads them. */
 export const protections = signal<ReadonlyMap<string, number>>(new Map())
 
 /** The number of changes that this tab has proposed. */
 export const proposedCount = signal(0)
 
 /**
- * Returns whether the page expects that a change requires approval. The node decides: it applies a proposed change that
- * requires none. An `indirect` edit, such as a copy or a rollback, needs approval even to turn a flag off.
+ * Predicts whether a change needs approval. The node has the final say, and applies a proposal directly if it needs
+ * none. An `indirect` edit, such as a copy or a rollback, needs approval even to turn a flag off.
  */
 export function needsApproval(
   before: FlagDefinition | null,

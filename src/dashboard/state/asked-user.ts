@@ -27,12 +27,12 @@ export function rememberUser(user: AskedUser): void {
   held.value = JSON.stringify([user, ...others].slice(0, usersMax))
 }
 
-/** Returns the attributes of the last time, because only the key is in a link. */
+/** Returns the user with the attributes last entered for them, because a link only carries the key. */
 export function userOf(key: string): AskedUser {
   return askedUsers.peek().find((one) => one.key === key) ?? { key, attributes: '' }
 }
 
-/** Returns the attributes by name. Throws an error for people if a line is no pair. */
+/** Parses the attributes. Throws a user-facing error if a line is not a name-value pair. */
 export function attributesOf({ attributes }: AskedUser): Readonly<Record<string, string>> {
   const lines = attributes.split('\n').filter((line) => line.trim() !== '')
   const pairs = lines.map((line) => {

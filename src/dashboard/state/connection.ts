@@ -11,7 +11,7 @@ import { hasRoleHere, namespace, self } from './scope.ts'
 export const lostSince = signal<Date | undefined>(undefined)
 /** Milliseconds before the page reports a lost connection. A restart takes less. */
 export const timeoutMs = 2_000
-/** Milliseconds before the first repetition of a request without a response. */
+/** Milliseconds before the first retry of an unanswered request. */
 export const retryMsMin = 250
 const retryMsMax = 4_000
 /** Milliseconds to wait for the first response of a connection. A frozen node accepts it and never responds. */

@@ -246,7 +246,7 @@ async function judge(
   }
 }
 
-/** Lets the browser ask before it closes or reloads the tab with unsaved changes, which exist only there. */
+/** Makes the browser confirm before closing or reloading a tab with unsaved changes, which would be lost. */
 export function useUnsaved(): void {
   const isUnsaved = hasDrafts.value
   useEffect(() => {

@@ -7,8 +7,8 @@ export interface EnvironmentUse {
 }
 
 /**
- * Returns the environments that no service uses. `default` also gets the tests of people, so it needs 1% of all
- * evaluations. Before the first evaluation, it is unused if the team has created environments.
+ * Returns the environments that no service uses. Manual tests end up in `default`, so it needs 1% of all evaluations to
+ * count as used. Before the first evaluation, it counts as unused if the team has created environments.
  */
 export function unusedEnvironments(all: readonly EnvironmentUse[]): readonly string[] {
   const total = all.reduce((sum, { evaluations }) => sum + evaluations, 0)
@@ -19,8 +19,8 @@ export function unusedEnvironments(all: readonly EnvironmentUse[]): readonly str
 }
 
 /**
- * Returns the environment of a new tab: the last choice, otherwise the first that services use. Returns production
- * only if they use nothing else.
+ * Picks a new tab's environment: the last one chosen, or else the first that services use. It only picks production if
+ * they use nothing else.
  */
 export function startEnvironment(known: readonly string[], last: string, unused: readonly string[] = []): string {
   if (known.includes(last) && !isProduction(last)) return last

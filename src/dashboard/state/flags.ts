@@ -58,7 +58,7 @@ function loadUnused(): Promise<readonly string[]> {
 }
 
 /**
- * Takes the current version of flags, and removes deleted ones. Ignores responses that are older than a later write.
+ * Stores the current versions of flags and removes deleted ones. Ignores responses that a later write has superseded.
  */
 export function take(changed: readonly Flag[], gone: readonly string[] = []): void {
   const next = new Map(flags.peek())

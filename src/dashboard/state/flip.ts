@@ -23,7 +23,7 @@ export function environmentsSwitched(flag: Flag, environment: string, enabled: b
   return environmentsAffected(flag, after, environments.peek())
 }
 
-/** Returns the environments in which other variations for everyone without a matching rule have an effect. */
+/** Returns the environments that a change to the default rule affects. */
 export function environmentsServed(flag: Flag, environment: string, fallthrough: Serve): readonly string[] {
   return environmentsAffected(
     flag,

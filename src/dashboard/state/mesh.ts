@@ -15,7 +15,7 @@ const lookMs = 2_000
 const travelMs = 1_000
 const soonMs = 150
 
-/** The state of a node from the perspective of the connected one. */
+/** A node's status as seen by the connected node. */
 export type Standing = 'agrees' | 'waits' | 'suspect' | 'dead'
 
 export function standingOf({ state, behindMs }: Member): Standing {

@@ -1,6 +1,6 @@
 import { effect, type Signal, signal } from '@preact/signals'
 
-/** Returns a setting that the browser stores, if possible. Not for secrets. */
+/** Returns a signal that persists in browser storage, if available. Not for secrets. */
 export function stored(name: string, initial: string): Signal<string> {
   const held = signal(initial)
   try {

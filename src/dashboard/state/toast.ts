@@ -35,7 +35,7 @@ export function show(next: Toast): void {
 
 const issuesMax = 3
 
-/** Shows why a change failed: the first faults that the node has found, or its message. */
+/** Shows why a change failed: the first issues that the node found, or else its message. */
 export function showProblem(error: unknown): void {
   if (error instanceof Problem && error.code === awaitsApproval) return
   const issues = error instanceof Problem ? error.faults.slice(0, issuesMax).map(issueWords) : []

@@ -2,7 +2,7 @@ import type { Member, MeshView } from '../api/types.ts'
 import { texts } from '../texts.ts'
 import { members, mesh, standingOf } from './mesh.ts'
 
-/** The propagation of a write of this tab. */
+/** How a write from this tab has spread through the mesh. */
 export interface Travel {
   readonly key: string
   readonly namespace: string

@@ -50,7 +50,7 @@ function focusIn(main: HTMLElement, left: string | undefined): void {
   target.focus({ preventScroll: true })
 }
 
-/** Returns a function that opens another screen at the end of a request, unless the user has left this one already. */
+/** Returns a function that navigates once a request finishes, unless the user has already left this page. */
 export function useMoveOn(): (to: string) => void {
   const { path, route } = useLocation()
   return (to) => {

@@ -3,7 +3,7 @@ import type { SegmentDefinition } from '../../api/types.ts'
 
 type Edited = Partial<SegmentDefinition>
 
-/** Applies our changes to the version of another user. Merges lists by user; for other settings, our value wins. */
+/** Applies our changes on top of someone else's version. User lists are merged, and for other settings ours win. */
 export function mergeSegments(base: Edited, mine: Edited, theirs: Edited): Edited {
   const listOf = (name: 'included' | 'excluded') => {
     const before = new Set(base[name])

@@ -10,7 +10,7 @@ export interface Snippet {
   readonly asksOneAddress?: boolean
 }
 
-/** What a snippet names. */
+/** The values to fill into a snippet. */
 export interface Use {
   readonly url: string
   /** `url` and those of the other nodes. Pages of another origin do not discover them. */
@@ -41,17 +41,17 @@ export function call(template: string, key: string, user: string): string {
   return template.replace(/KEY|USER/g, (name) => (name === 'KEY' ? key : user))
 }
 
-/** A string literal of Python, Go, Java and C#. */
+/** Returns a string literal for Python, Go, Java or C#. */
 export function double(text: string): string {
   return JSON.stringify(text)
 }
 
-/** A string literal of JavaScript, Ruby and PHP. The last two replace variables in double quotes. */
+/** Returns a string literal for JavaScript, Ruby or PHP. The last two would interpolate in double quotes. */
 export function single(text: string): string {
   return `'${text.replaceAll('\\', '\\\\').replaceAll("'", "\\'")}'`
 }
 
-/** An argument in a shell. */
+/** Quotes a shell argument. */
 export function argument(text: string): string {
   return `'${text.replaceAll("'", `'\\''`)}'`
 }

@@ -16,7 +16,7 @@ import { taskTexts } from '../../../texts/tasks.ts'
 
 const t = taskTexts.existingUsers
 
-/** Offers to keep the variations of existing users if the draft takes them away from some. */
+/** Offers to let existing users keep their variation if the draft would take it from some of them. */
 export function ExistingUsers({ flag, stored }: { readonly flag: Flag; readonly stored: Flag }) {
   const [isDated, setDated] = useState(true)
   const [attribute, setAttribute] = useState('')

@@ -17,7 +17,7 @@ interface LineProps {
   readonly editor: ComponentChildren
 }
 
-/** A sentence with an expandable editor, followed by its faults. */
+/** A sentence with an expandable editor, followed by its errors. */
 export function Line({ path, number, isLast, isNew = false, sentence, editor }: LineProps) {
   const [isOpen, setOpen] = useState(isNew)
   const fields = useRef<HTMLDivElement>(null)
@@ -50,7 +50,7 @@ export function Line({ path, number, isLast, isNew = false, sentence, editor }: 
   )
 }
 
-/** Returns the faults and warnings of a part, such as `rules[1]`. */
+/** Returns the errors and warnings for a part, such as `rules[1]`. */
 function issuesOf(part: string): readonly string[] {
   const { problem, faults = [], warnings = [] } = verdict.value ?? {}
   const isHere = (path: string) => {
