@@ -8,7 +8,7 @@ export type Test = (context: EvaluationContext, nowMs: number, trace: Trace | un
 /** A compiled serve or flag. Throws like `Test`. */
 export type Evaluator = (context: EvaluationContext, nowMs: number, trace: Trace | undefined) => Evaluation
 
-/** Thrown when an evaluation reaches an invalid part. Created at compilation, so that throwing needs no stack trace. */
+/** Thrown when an evaluation reaches an invalid part. Created at compile time to avoid a stack trace per throw. */
 export class EvaluationError {
   readonly details: string
   readonly code: EvaluationErrorCode
@@ -37,7 +37,7 @@ export type Compare = (actual: unknown, nowMs: number) => boolean
 /** Compiles the values of a condition. Throws CompileError if they are invalid. */
 export type Compile = (values: readonly Json[], caseInsensitive: boolean) => Compare
 
-/** Returns the bucket of a subject, from 0 to below 10,000. Only `launchdarkly` has buckets with one decimal. */
+/** Returns a subject's bucket in [0, 10,000). It is an integer, except with `launchdarkly`, which uses one decimal. */
 export type Bucket = (subject: string) => number
 
 /** A compiled `Bucketing`. */
@@ -83,7 +83,7 @@ export const permissiveResolver: Resolver = {
   }),
 }
 
-/** The input and the findings of one compilation. */
+/** The input of one compilation, and what it has collected so far. */
 export interface Compilation {
   readonly resolver: Resolver
   /** The key of the flag, or '' for a segment. */
@@ -139,7 +139,7 @@ export function faultyPart(
   }
 }
 
-/** Records a reference. The result then changes with time like that of its target. */
+/** Records a reference. If its target depends on the time, so does the result. */
 export function noteReference(
   compilation: Compilation,
   asked: { readonly changesOnSchedule?: boolean; readonly changesAnytime: boolean },
@@ -167,5 +167,5 @@ export function compilePart<Part>(compilation: Compilation, path: string, compil
   }
 }
 
-/** Returns one string for equal paths, such as `rules[0].if`. Compiled flags keep theirs for explanations. */
+/** Interns a path such as `rules[0].if`, because every compiled flag keeps its paths for explanations. */
 export const sharedPath = memoize(1_000, (path) => path)

@@ -112,7 +112,7 @@ export function compileDecision(definition: FlagDefinition, environment: string,
   return { isOn: alwaysOn, answer: on, constant: isAlways, decisionTable }
 }
 
-/** Returns undefined if a serve has no form as data. */
+/** Returns undefined if a serve cannot be represented as a table. */
 function decisionTableOf(rules: readonly CompiledRule[], last: CompiledResult): DecisionTable | undefined {
   const serves = [...rules, last].map(({ data }) => data)
   if (!serves.every((data) => data !== undefined)) return undefined

@@ -15,7 +15,7 @@ import {
 } from './deciding.ts'
 import type { Trace } from './explain/trace.ts'
 
-/** A compiled flag in one environment. Immutable; changes of the flag or its references replace it. */
+/** A flag compiled for one environment. It is immutable, and is replaced when the flag or its references change. */
 export interface CompiledFlag {
   readonly key: string
   readonly namespace: string
@@ -63,7 +63,7 @@ export interface CompiledFlag {
   withEnvironment(environment: string): CompiledFlag
 }
 
-/** The evaluation of a flag for another one. */
+/** The result of a flag that was evaluated because another flag refers to it. */
 export interface ReferencedEvaluation {
   readonly flag: CompiledFlag
   readonly evaluation: Evaluation
@@ -73,7 +73,7 @@ export interface ReferencedEvaluation {
 export interface FlagSource {
   readonly definition: FlagDefinition
   readonly version: string
-  /** Returns why an environment is unusable because a register is unreadable, otherwise ''. */
+  /** Returns the reason if an unreadable register makes the environment unusable, and '' otherwise. */
   brokenIn(environment: string): string
   /** A problem that does not affect results, or ''. */
   readonly notice: string

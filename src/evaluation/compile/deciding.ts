@@ -42,12 +42,12 @@ export function endEvaluation(outer: number, decisions?: Decisions): void {
   if (decisions && itemSteps > 0) decisions.madeIn = 0
 }
 
-/** Returns the number of the current evaluation. Its decisions are valid until it ends. */
+/** Returns the current evaluation's ID. Cached decisions are valid until that evaluation ends. */
 export function runningEvaluation(): number {
   return running
 }
 
-/** Counts additional steps for the items of lists. Throws EvaluationError beyond the limit. */
+/** Charges extra steps for list items. Throws EvaluationError if they exceed the limit. */
 export function spendItemSteps(steps: number): void {
   itemSteps += steps
   if (itemSteps > evaluationStepsMax) throw tooManyItems
@@ -61,7 +61,7 @@ export function noteReferencedFlag(flag: unknown, evaluation: Evaluation): void 
   onAsked?.(flag, evaluation)
 }
 
-/** Calls `take` for each flag that `evaluate` asks. */
+/** Calls `take` for each referenced flag that is evaluated while `evaluate` runs. */
 export function collectReferencedFlags(
   evaluate: () => void,
   take: (flag: unknown, evaluation: Evaluation) => void,

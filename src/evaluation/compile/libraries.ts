@@ -48,7 +48,7 @@ export interface Libraries {
 interface Operators<Name extends Operator> {
   readonly operators: Readonly<Record<Name, Compile>>
 }
-/** Libraries with a package and the operators that need it. */
+/** The libraries that wrap a package, along with the operators that need it. */
 export type PackageName = 're2' | 'semver' | 'ipaddr'
 type CompileImportedBuckets = (bucketing: ImportedBucketing, flagKey: string) => Buckets
 
@@ -86,7 +86,7 @@ export function packageOf(op: Operator): PackageName | undefined {
   return /semver/i.test(op) ? 'semver' : packages[op]
 }
 
-/** Returns the libraries that a flag needs in any environment, or a segment. */
+/** Returns the libraries that a segment or flag needs, across all environments. */
 export function librariesOf(holder: FlagDefinition | SegmentDefinition): Set<LibraryName> {
   const names = new Set<LibraryName>()
   if (holder.idSalt !== undefined) names.add('sha256')

@@ -1,6 +1,6 @@
 import type { FlagDefinition } from './model.ts'
 
-/** Metadata `availableTo` of OFREP answers for flags that pages never receive. */
+/** The `availableTo` metadata in OFREP responses for flags that browsers never receive. */
 export const serversOnly = 'server'
 
 /** Returns whether browser keys may receive a flag. */

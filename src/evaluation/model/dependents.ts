@@ -5,7 +5,7 @@ import type { FlagDefinition, SegmentDefinition } from './model.ts'
 import { flagReferences, type References, reachableFrom, segmentReferences } from './references.ts'
 import { joinPath } from './values/well-formed.ts'
 
-/** The flags and segments in which the functions of this file search for references. */
+/** The flags and segments to search for references. */
 export interface DefinitionSource {
   flags(namespace: string): readonly FlagDefinition[]
   segments(namespace: string): readonly SegmentDefinition[]
@@ -14,7 +14,7 @@ export interface DefinitionSource {
 /** Caches references. Definitions are immutable, so finding the dependents of a flag reads 10,000 flags only once. */
 const known = new WeakMap<FlagDefinition | SegmentDefinition, readonly References[]>()
 
-/** Caches the references of these flags in steps, so that the first search after a restart or an import is quick. */
+/** Warms the reference cache in steps, so that the first search after a restart or an import is fast. */
 export function* readReferencesAhead(flags: readonly FlagDefinition[]): Generator<undefined, void> {
   for (const flag of flags) {
     if (known.has(flag)) continue
@@ -83,8 +83,8 @@ export function referencesOf(definition: FlagDefinition | SegmentDefinition) {
 }
 
 /**
- * Returns a function that finds out whether anything refers to a flag or segment. It reads each definition once, so
- * that a write can delete thousands.
+ * Returns a test for whether anything refers to a flag or segment. It reads each definition only once, so a write can
+ * afford to delete thousands.
  */
 export function referenceFinder(
   source: DefinitionSource,

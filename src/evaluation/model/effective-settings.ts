@@ -2,7 +2,7 @@ import { pickProperties, targetingProperties } from './flag-properties.ts'
 import type { EnvironmentSettings, FlagDefinition, SwitchStep, Targeting } from './model.ts'
 import { joinPath } from './values/well-formed.ts'
 
-/** The environment of the top level, from which others inherit. */
+/** The environment stored at a flag's top level. The others inherit from it. */
 export const defaultEnvironment = 'default'
 
 /** The settings of a flag in one environment. */
@@ -34,13 +34,13 @@ export function settingsIn(definition: FlagDefinition, environment: string): Eff
   }
 }
 
-/** Converts a merge patch of the settings in an environment to a patch of the flag. */
+/** Converts a merge patch for one environment's settings to a patch for the whole flag. */
 export function patchIn<Patch>(environment: string | undefined, patch: Patch): Patch | object {
   if (environment === undefined || environment === defaultEnvironment) return patch
   return { environments: { [environment]: patch } }
 }
 
-/** Returns the environments with a value of their own for one of these settings, which changes of `default` keep. */
+/** Returns the environments that override one of these settings, and so do not follow changes to `default`. */
 export function environmentsWith(
   { environments = {} }: Pick<FlagDefinition, 'environments'>,
   ...settings: readonly (keyof EnvironmentSettings)[]

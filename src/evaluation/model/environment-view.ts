@@ -1,6 +1,6 @@
 import type { EnvironmentSettings, Flag } from './model.ts'
 
-/** A flag in one environment: with the settings of that environment at the top level, and without the others. */
+/** A flag as one environment sees it: that environment's settings are at the top level, and the others are omitted. */
 export type InEnvironment<T> = Omit<T, 'environments'> & { readonly environment: string }
 
 export function inEnvironment<T extends Pick<Flag, 'environments'>>(flag: T, environment: string): InEnvironment<T> {

@@ -5,7 +5,7 @@ import { sameJson } from './values/same-json.ts'
 /** The attribute with the variations that the application stored for a user, such as `new-checkout=on`. */
 export const assignedAttribute = 'assigned'
 
-/** Keys of flags never contain `=`. */
+/** The separator is safe because flag keys never contain `=`. */
 export function assignedText(flagKey: string, variation: string): string {
   return `${flagKey}=${variation}`
 }
@@ -28,7 +28,9 @@ function isKept({ flag, targeting }: FormerRollout, variation: string): boolean 
   return flag.experiment !== undefined || variation !== (targeting.offVariation ?? 'off')
 }
 
-/** Returns whether users lose a variation with the new weights: their buckets no longer belong to it. */
+/**
+ * Returns whether the new weights take a variation away from some users. The off variation only counts in experiments.
+ */
 export function loseVariation(former: FormerRollout, weights: readonly Weight[]): boolean {
   const next = rangesOf(weights)
   return rangesOf(former.weights).some(({ variation, start, end }) => {
@@ -47,9 +49,9 @@ function rangesOf(weights: readonly Weight[]) {
 }
 
 /**
- * Returns the rules of a flag and new ones under which existing users keep their variation. With `assigned`, these are
- * the users with a variation that the application stored. Every other attribute is a date, and those before `now` keep
- * the former rollout.
+ * Returns a flag's rules plus new ones that let existing users keep their variation. With the `assigned` attribute,
+ * existing users are those whose variation the application has stored. Any other attribute is read as a date, and users
+ * dated before `now` stay on the previous rollout.
  */
 export function rulesForExisting(former: FormerRollout, attribute: string, now: string): readonly Rule[] {
   const { flag, weights } = former
@@ -76,8 +78,8 @@ function constant(serve: Serve, weights: readonly Weight[]): Serve {
 }
 
 /**
- * Returns the position of a new rule: the end, but before the rules that would overrule it. Those keep existing users,
- * or stand in for the default rule of an imported flag.
+ * Returns where to insert a new rule: at the end, but ahead of rules that would shadow it. Those are the rules that
+ * keep existing users, or that stand in for an imported flag's default rule.
  */
 export function placeOfNewRule(rules: readonly Rule[]): number {
   const isGenerated = ({ id = '', if: condition }: Rule) =>

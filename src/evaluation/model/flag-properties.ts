@@ -83,7 +83,7 @@ export function pickProperties<Holder, Name extends keyof Holder>(
   return picked
 }
 
-/** What another server's file decides about its flags, apart from their variations. */
+/** The flag properties that a vendor's file controls, apart from the variations. */
 export interface FileCoverage {
   /** `default` if the file names none. */
   readonly environments: readonly string[]

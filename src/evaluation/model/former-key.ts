@@ -14,13 +14,13 @@ const mark = 'flags:renamedTo'
 /** Longer than any real series of renames. Ends a circle that concurrent renames can form. */
 const renamesMax = 10
 
-/** Returns the new key if the flag is a former key. */
+/** Returns the new key if this flag only forwards to a renamed one. */
 export function renamedTo(flag: Pick<FlagDefinition, 'metadata'> | null | undefined): string | undefined {
   const key = flag?.metadata?.[mark]
   return typeof key === 'string' ? key : undefined
 }
 
-/** Returns the key of the flag that a key names: the new one for a former key, and otherwise the same. */
+/** Returns the new key if the flag was renamed, and the given key otherwise. */
 export function currentKey(key: string, find: (key: string) => Pick<FlagDefinition, 'metadata'> | undefined): string {
   let current = key
   for (let step = 0; step < renamesMax; step++) {
@@ -32,8 +32,8 @@ export function currentKey(key: string, find: (key: string) => Pick<FlagDefiniti
 }
 
 /**
- * Returns the flag that serves `flag` under the key of `former`, whose texts it keeps. `startingOff` are the
- * environments in which a flag without a switch would be off.
+ * Builds the flag that forwards `former`'s key to `flag`, keeping `former`'s descriptive fields. `startingOff` lists
+ * the environments in which a flag without its own switch would be off.
  */
 export function forwarding(
   former: FlagDefinition,

@@ -24,8 +24,8 @@ function correctNames(): ReadonlyMap<string, string> {
 }
 
 /**
- * Maps the names of parameters, and names that differ in case or separators, to the correct name. `targetingKey` is
- * absent, because it is correct too. The comment lets bundlers omit it from pages.
+ * Maps parameter names, and variants that differ in case or separators, to the intended name. `targetingKey` is not
+ * listed because it is also correct. The annotation lets bundlers drop the map from browser builds.
  */
 export const intendedNames = /* @__PURE__ */ correctNames()
 

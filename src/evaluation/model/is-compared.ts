@@ -1,6 +1,6 @@
 import type { FlagDefinition, Rollout } from './model.ts'
 
-/** True if nodes count the subjects of a rollout, so that clients report exposures. */
+/** True if nodes count a rollout's subjects, in which case clients report exposures. */
 export function isCompared(
   { guards, bandit, waitingSteps }: Rollout,
   experiment: FlagDefinition['experiment'],

@@ -1,7 +1,7 @@
-/** As `Date.getUTCDay` counts them. */
+/** In the order of `Date.getUTCDay`. */
 export const weekdays = ['sun', 'mon', 'tue', 'wed', 'thu', 'fri', 'sat'] as const
 
-/** Sum of the weights of a rollout, and number of buckets: one per 0.01 %. */
+/** The number of buckets, one per 0.01%. A rollout's weights add up to it. */
 export const bucketsCount = 10_000
 
 /** Operators that use the current time unless the context contains a time. */

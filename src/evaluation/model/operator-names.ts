@@ -1,7 +1,7 @@
-/** Operators of flagd that are stricter than ours. See `compile/vendors/flagd-condition-operators.ts`. */
+/** flagd's operators that are stricter than ours. See `compile/vendors/flagd-condition-operators.ts`. */
 export const flagdOperatorNames = ['flagd:in', 'flagd:starts_with', 'flagd:ends_with'] as const
 
-/** Operators of Unleash without an equivalent. See `compile/vendors/unleash-operators.ts`. */
+/** Unleash's operators for which we have no equivalent. See `compile/vendors/unleash-operators.ts`. */
 export const unleashOperatorNames = [
   'unleash:IN',
   'unleash:STR_STARTS_WITH',
@@ -23,7 +23,7 @@ export const unleashOperatorNames = [
   'unleash:IN_CIDR',
 ] as const
 
-/** Operators of GO Feature Flag, which check the type of an attribute. See `compile/vendors/goff-operators.ts`. */
+/** GO Feature Flag's operators, which check the attribute's type. See `compile/vendors/goff-operators.ts`. */
 export const goffOperatorNames = [
   'goff:eq',
   'goff:ne',
@@ -38,8 +38,8 @@ export const goffOperatorNames = [
 ] as const
 
 /**
- * Operators of LaunchDarkly, which convert no types. The names are LaunchDarkly's. Comparisons of text need none of
- * them. See `compile/vendors/launchdarkly-operators.ts`.
+ * LaunchDarkly's operators, under their original names. They never coerce types. String comparisons use our own
+ * operators instead. See `compile/vendors/launchdarkly-operators.ts`.
  */
 export const launchDarklyOperatorNames = [
   'launchdarkly:in',
@@ -67,7 +67,7 @@ const operatorNamesOfSchema2 = [
   'typeIs',
 ] as const
 
-/** All operators of conditions. `compile/operators.ts` implements them. */
+/** All condition operators. `compile/conditions/operators.ts` implements them. */
 export const operatorNames = [
   'eq',
   'neq',

@@ -2,7 +2,7 @@ import type { Release, Rollout, Weight } from './model.ts'
 import { bucketsCount } from './names.ts'
 import { toBasisPoints } from './values/percentage.ts'
 
-/** A step of a rollout that has not begun. */
+/** A rollout step that has not started yet. */
 export interface PendingStep {
   /** Missing if the step waits for evidence, or its release is suspended. */
   readonly at?: string
@@ -31,14 +31,14 @@ function listStepsAbove(weights: readonly Weight[], plan: Release): readonly Pen
 }
 
 /**
- * Returns the merge patch of settings that keeps a rollout at these weights, without further steps. It has the
- * complete rollout, because an environment can inherit it.
+ * Returns a settings patch that holds a rollout at these weights and cancels its remaining steps. The patch contains
+ * the whole rollout, because the environment may have inherited it.
  */
 export function pausePatch(rollout: Rollout, weights: readonly Weight[]): object {
   return { fallthrough: { rollout: { ...rollout, weights, schedule: null, curve: null, waitingSteps: null } } }
 }
 
-/** Returns the merge patch of settings that takes the next step now. Later steps stay. */
+/** Returns a settings patch that takes the next step now and keeps the later ones. */
 export function nextStepPatch(rollout: Rollout, nowMs: number): object {
   const [{ weights } = rollout, ...later] = pendingSteps(rollout, nowMs)
   if (later.length === 0) return pausePatch(rollout, weights)

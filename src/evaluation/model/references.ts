@@ -1,7 +1,7 @@
 import { referenceDepthMax } from '../../base/limits.ts'
 import type { Condition, SegmentDefinition, Targeting } from './model.ts'
 
-/** The referenced flags and segments, each with the first path. */
+/** The referenced flags and segments, each with the path of its first reference. */
 export interface References {
   readonly flags: ReadonlyMap<string, string>
   readonly segments: ReadonlyMap<string, string>

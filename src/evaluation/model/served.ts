@@ -33,7 +33,7 @@ function covered(weights: readonly Weight[], coverage = 10_000, off: string | un
   return inside.map((one, i) => (i === index ? { ...one, weight: one.weight + outside } : one))
 }
 
-/** Returns the current weights as stored, without the coverage. A single variation has all of them. */
+/** Returns the current weights, ignoring coverage. A fixed variation gets the full weight. */
 export function weightsOf(serve: Serve | undefined, nowMs: number): readonly Weight[] {
   if (!serve || 'jsonLogic' in serve) return []
   return 'variation' in serve ? [{ variation: serve.variation, weight: 10_000 }] : scheduled(serve.rollout, nowMs)
@@ -57,7 +57,7 @@ function scheduled({ weights, schedule = [], curve }: Rollout, nowMs: number): r
   })
 }
 
-/** Returns the rollout percentage in basis points of a flag with two variations. Undefined for others. */
+/** Returns a two-variation flag's rollout share in basis points, or undefined for other flags. */
 export function rolledOut(flag: FlagDefinition, { weights }: Served): number | undefined {
   if (Object.keys(flag.variations).length > 2 || weights.length === 0) return undefined
   const off = offOf(flag)
@@ -70,13 +70,13 @@ export function onOf(flag: FlagDefinition): string {
   return Object.keys(flag.variations).find((name) => name !== off) ?? ''
 }
 
-/** Returns the variation of a flag with two variations that users outside the rollout get. */
+/** Returns the variation that users outside the rollout get from a two-variation flag. */
 export function offOf({ variations, offVariation }: FlagDefinition): string {
   const names = Object.keys(variations)
   return offVariation ?? (names.includes('off') ? 'off' : (names[1] ?? ''))
 }
 
-/** Returns the rollout for users without a matching rule in an environment. */
+/** Returns the rollout in an environment's default rule, if it has one. */
 export function rolloutIn(flag: FlagDefinition, environment: string): Rollout | undefined {
   const { fallthrough } = settingsIn(flag, environment).targeting
   return fallthrough && 'rollout' in fallthrough ? fallthrough.rollout : undefined
@@ -90,7 +90,7 @@ export function stepsMs(flag: FlagDefinition, environment: string): readonly num
   return [...switchSchedule, ...steps].map(({ at }) => Date.parse(at)).sort((a, b) => a - b)
 }
 
-/** A flag that serves several variations in an environment, or has a further step. */
+/** A flag that splits users between variations in an environment, or has a step pending. */
 export interface Running {
   readonly flag: Flag
   readonly rollout: Rollout
@@ -99,7 +99,7 @@ export interface Running {
   readonly next: PendingStep | undefined
 }
 
-/** Returns the rollouts in progress: scheduled ones by their next step, then the last changed ones. */
+/** Returns the rollouts in progress. Scheduled ones come first, by next step, and then the most recently changed. */
 export function runningIn(flags: Iterable<Flag>, environment: string, nowMs: number): readonly Running[] {
   const found = [...flags].flatMap((flag) => runningOf(flag, environment, nowMs) ?? [])
   const dueMs = ({ at }: PendingStep) => (at === undefined ? nowMs : Date.parse(at))

@@ -37,7 +37,7 @@ export function stopText(stop: Stop, time = stop.at): string {
   return printable(`${author} ${deeds[action]}${place} at ${time}${cause ? ` (${cause})` : ''}`)
 }
 
-/** Returns who has stopped a flag and why. Leaves out the start of a guard's reason, which repeats the action. */
+/** Says who stopped a flag and why. Omits the start of a guard's reason, which only repeats the action. */
 export function stopOrigin({ by = 'a user', reason = '' }: Pick<Stop, 'by' | 'reason'>) {
   const [, findings] = (by === 'guard' && /^A guard [^:]*: (.*?)\.?$/s.exec(reason)) || []
   return findings === undefined ? { author: by, cause: reason } : { author: 'a guard', cause: findings }
@@ -50,7 +50,7 @@ type StopStates = Readonly<Record<StopAction, string>>
 
 const usualStates: StopStates = { off: 'stopped', back: 'stopped at 0%', pause: 'paused' }
 
-/** Describes what the differences of a write do not show: an emergency, or a switch-off that found the flag off. */
+/** Describes what a write's diff cannot show: an emergency, or turning off a flag that was already off. */
 export function loggedStopTexts(
   stops: readonly LoggedStop[] = [],
   hasDifferences = true,

@@ -33,12 +33,12 @@ export interface FlagRegisters {
 
 const off: SwitchData = { enabled: false }
 const noEnvironments: readonly string[] = []
-/** The flags of one write share the text of its time. */
+/** Cached, so that all flags of one write share a timestamp string. */
 const instantOf = memoize(64, (stamp) => formatInstant(wallMsOf(stamp)))
 
 /**
- * Assembles a flag from its registers (see `Generation` in `registers.ts`). Ignores lives up to `ended`. Creates the
- * document on first use, so that many flags load quickly.
+ * Assembles a flag from its registers, ignoring generations up to `ended` (see `Generation` in `registers.ts`). The
+ * document is built on first use, so that large rulesets load quickly.
  */
 export class AssembledFlag implements FlagSource {
   readonly version: string
@@ -243,8 +243,7 @@ export function stampsOf(parts: Iterable<readonly [name: string, register: Store
 }
 
 /**
- * Returns the stamp of the newest write to any register, including deletions of environments and winning writes of
- * earlier lives.
+ * Returns the newest stamp of any register, including deleted environments and winning writes of earlier generations.
  */
 function newestOf(registers: FlagRegisters): string {
   return all(registers).reduce((newest, { stamp }) => (stamp > newest ? stamp : newest), '')

@@ -4,7 +4,7 @@ import { defaultEnvironment, settingsIn } from '../model/effective-settings.ts'
 import type { Flag } from '../model/model.ts'
 import type { Ruleset } from './ruleset.ts'
 
-/** A stored flag or segment above a limit for new ones. It keeps working, and edits can reduce the excess. */
+/** A stored flag or segment that exceeds a limit for new ones. It keeps working, and edits may reduce the excess. */
 export interface Exceeding {
   readonly kind: 'flag' | 'segment'
   readonly namespace: string
@@ -14,7 +14,7 @@ export interface Exceeding {
 
 type Stored = Pick<Ruleset, 'flag' | 'flags' | 'segment' | 'segments' | 'namespaces'>
 
-/** Finds all of them. Yields after each flag and segment. */
+/** Finds the stored flags and segments that exceed a limit. Yields after each one that it checks. */
 export function* findExceeding(ruleset: Stored, found: Exceeding[]): Generator<undefined, void> {
   for (const namespace of ruleset.namespaces()) {
     for (const flag of ruleset.flags(namespace)) {

@@ -60,7 +60,7 @@ export function digestOf(stamps: Iterable<readonly [name: string, stamp: string]
   return high === 0 && low === 0 ? '' : joinFlat(hex(high), hex(low))
 }
 
-/** Identifies a set of names with their versions, regardless of the order of their changes. */
+/** A digest of a set of names and their versions. It does not depend on the order of changes. */
 export class VersionDigest {
   #high: number
   #low: number

@@ -3,7 +3,7 @@ import { settingsIn } from '../model/effective-settings.ts'
 import type { AssembledFlag } from './assemble-flag.ts'
 import type { SharedForms } from './environment-rules.ts'
 
-/** Compiles the default rules of a flag once for all environments in which it is on, and once for the others. */
+/** Compiles a flag's inherited rules just twice: once for the environments where it is on, and once for the rest. */
 export class InheritedForms implements SharedForms {
   readonly #flag: (key: string) => AssembledFlag | undefined
   readonly #on: Map<string, CompiledFlag>

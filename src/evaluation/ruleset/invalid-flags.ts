@@ -10,8 +10,8 @@ export interface StoredSource extends NamespaceSource {
 }
 
 /**
- * The flags of a namespace with an error in any environment. Checks a flag again after it or one of its references has
- * changed, and only in the environments in which they have rules of their own.
+ * Tracks the flags in a namespace that have an error in any environment. A flag is rechecked when it or one of its
+ * references changes, and only in the environments where they have their own rules.
  */
 export class InvalidFlags {
   readonly #source: StoredSource

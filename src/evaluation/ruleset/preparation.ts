@@ -3,8 +3,8 @@ import { NamespaceRules } from './namespace-rules.ts'
 import type { AppliedChange, RegisterValue } from './versions.ts'
 
 /**
- * A large change of a ruleset. It is prepared in steps next to the active ruleset, which continues to serve
- * evaluations, and then takes effect as a whole.
+ * A large ruleset change. It is prepared in steps while the active ruleset keeps serving evaluations, and then takes
+ * effect atomically.
  */
 export class Preparation {
   readonly #rules: Map<string, NamespaceRules>

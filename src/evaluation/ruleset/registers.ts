@@ -178,8 +178,8 @@ function idsFor(part: string, stops: NonNullable<Authorship['ends']>): readonly 
 }
 
 /**
- * Returns the digest of the registers that a write does not change, for `versionOf`. `written` maps the `partName` of
- * each changed register to its data, or to null for a deletion.
+ * Returns the digest of the registers that a write does not change, for `computeVersion`. `written` maps the `partName`
+ * of each changed register to its data, or to null for a deletion.
  */
 export function othersOf({ parts }: Generation, written: ReadonlyMap<string, unknown>): string | undefined {
   if (!parts) return undefined

@@ -42,7 +42,7 @@ export interface Ruleset {
   environment(namespace: string, asked: string): string
   /** Returns the environments in which flags without settings are disabled, sorted. */
   startingOff(namespace: string): readonly string[]
-  /** Returns the context that `warningsOf` needs. */
+  /** Returns the context that `lintFlag` needs. */
   others(namespace: string): Others
   flag(namespace: string, key: string): Flag | undefined
   /** Returns when the effective settings of a flag were written, or undefined if it does not exist. */
@@ -58,7 +58,7 @@ export interface Ruleset {
   /** Sorted by key. */
   flags(namespace: string): readonly Flag[]
   segment(namespace: string, key: string): Segment | undefined
-  /** Returns a text that identifies the content of a segment together with its parts. See `versionOf`. */
+  /** Returns a text that identifies the content of a segment together with its parts. See `computeVersion`. */
   segmentVersion(namespace: string, key: string): string | undefined
   /** Sorted by key. */
   segments(namespace: string): readonly Segment[]

@@ -14,7 +14,7 @@ import type { StoredRegister } from './stored-register.ts'
  * 3. While a stop exists, every switch that it covers and that does not overrule it counts as off.
  */
 
-/** The content of the register of a stop. */
+/** The data in a stop's register. */
 export interface StopData extends Pick<Stop, 'action' | 'held' | 'by' | 'reason'> {
   /** For a stop of `default`: the environments that had their own switch, and that the author left as they were. */
   readonly except: readonly string[]
@@ -41,7 +41,7 @@ export const noStops: readonly FlagStop[] = []
 const encoder = new TextEncoder()
 const decoder = new TextDecoder()
 
-/** Returns the register of a new stop, or with `null` its tombstone. */
+/** Returns the register for a new stop. Pass `null` to get its tombstone. */
 export function stopRegister(name: StopName, data: StopData | null): RegisterChange {
   return { key: stopRegisterKey(name), value: data && encoder.encode(JSON.stringify({ schema: 1, data })) }
 }
@@ -91,8 +91,8 @@ function overrulesInherited({ ends, live, stamp }: Switch, stop: StoredStop): bo
 }
 
 /**
- * Returns the environments whose switch would be on although a stop covers it, each with this stop. `switchIn` returns
- * the own switch of an environment, and `names` are those that have one.
+ * Maps each environment whose switch would be on despite a stop to that stop. `switchIn` returns an environment's own
+ * switch, and `names` lists the environments that have one.
  */
 export function overridden(
   stops: readonly FlagStop[],

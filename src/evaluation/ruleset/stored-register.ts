@@ -16,7 +16,7 @@ const off = Object.freeze({ enabled: false })
 /** The registers of one write follow each other, and their envelopes have equal texts. */
 const sharedText = memoize(64, (text) => text)
 
-/** Returns one object for all settings that are empty or only a switch, as those of most environments are. */
+/** Interns settings that are empty or only a switch, which is the case for most environments. */
 export function sharedIfCommon<Data>(data: Data): Data {
   if (!isObject(data)) return data
   const { length } = Object.keys(data)
@@ -39,7 +39,7 @@ export class StoredRegister<Data> {
   readonly birth: string
   readonly ended: string
   readonly by: string | undefined
-  /** See `versionOf`. */
+  /** See `computeVersion`. */
   readonly others: string | undefined
   /** The stamp that the author replaced. '' if there was none, or if a merge has written the value again. */
   readonly seen: string
@@ -102,7 +102,7 @@ const sharedBytesMax = 200
 /** Different values of that size that one write of a flag has. */
 const sharedMax = 8
 
-/** Reads registers of one kind, and returns one object for those that a write has set to the same small value. */
+/** Reads registers of one kind. Those that one write set to the same small value share an object. */
 export class RegisterReader<Data> {
   readonly #schema: z.ZodType<Data>
   readonly #recent: { readonly value: Uint8Array; readonly register: StoredRegister<Data> }[] = []

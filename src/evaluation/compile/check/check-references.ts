@@ -28,7 +28,7 @@ import {
 } from '../conditions/steps.ts'
 import { newIssues } from './edited-flag.ts'
 
-/** The stored flags and segments that stay in place. */
+/** The stored flags and segments that a write leaves unchanged. */
 export interface Existing {
   flag(namespace: string, key: string): FlagDefinition | undefined
   segment(namespace: string, key: string): SegmentDefinition | undefined
@@ -59,7 +59,7 @@ export interface Checked {
   readonly steps: number
 }
 
-/** Yields only the issues that the stored definitions, which `flags` and `segments` replace, do not have. */
+/** Yields only new issues, skipping those already present in the definitions that `flags` and `segments` replace. */
 export function* checkEdits(
   existing: Existing,
   stored: Existing,

@@ -3,10 +3,7 @@ import { measuredVariationsMax } from '../../../base/limits.ts'
 import type { FlagDefinition, Serve, Targeting } from '../../model/model.ts'
 import { joinPath } from '../../model/values/well-formed.ts'
 
-/**
- * Returns the issues in the experiment, guards and bandits of a flag. They do not affect evaluations, so the compiler
- * ignores them.
- */
+/** Checks a flag's experiment, guards and bandits. The compiler skips these because they do not affect evaluation. */
 export function comparingIssues(flag: FlagDefinition): InputIssue[] {
   const { variations, environments = {} } = flag
   const issuesIn = (settings: Targeting, prefix: string) => [

@@ -3,9 +3,9 @@ import type { EnvironmentSettings, FlagDefinition } from '../../model/model.ts'
 import { sameJson } from '../../model/values/same-json.ts'
 
 /**
- * Returns the issues that an edit introduces. Two valid writes can merge into an invalid flag or segment. Edits that
- * keep existing issues are valid, so that users can turn it off and repair it step by step. Ignores positions in lists,
- * because removing a rule moves the others. Accepts values above a limit if the edit reduces them.
+ * Returns the issues that an edit introduces. Two valid writes can merge into an invalid flag or segment, so existing
+ * issues are tolerated: users must be able to turn it off and repair it step by step. List positions are ignored,
+ * because removing a rule shifts the others. A value may stay above a limit if the edit reduces it.
  */
 export function newIssues(issues: readonly InputIssue[], before: () => readonly InputIssue[]): readonly InputIssue[] {
   if (issues.length === 0) return issues

@@ -165,10 +165,7 @@ function sizeIssues(document: object, bytesMax: number, advice?: string): InputI
 
 const splitSegment = 'split it into several segments, and combine them with "any" in another one'
 
-/**
- * Returns the size of a document as JSON in bytes. Returns a larger number if that proves that the document is within
- * the limit.
- */
+/** Returns a document's JSON size in bytes, or an upper bound if that is already within the limit. */
 function bytesOf(document: object, bytesMax: number): number {
   const most = bytesAtMost(document)
   return most <= bytesMax ? most : new TextEncoder().encode(JSON.stringify(document)).length

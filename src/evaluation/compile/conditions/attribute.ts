@@ -6,8 +6,8 @@ import { withoutCollection } from '../../model/values/without-collection.ts'
 export type Read = (context: EvaluationContext) => unknown
 
 /**
- * Compiles the name of an attribute. A name with dots first means the attribute of that exact name, then a path into
- * objects (`device.os`). Paths do not enter lists. Ignores inherited properties such as `constructor` and `__proto__`.
+ * Compiles an attribute lookup. A dotted name such as `device.os` is tried as a literal name first, and then as a path
+ * through objects, but not through lists. Ignores inherited properties such as `constructor` and `__proto__`.
  */
 export function compileAttribute(name: string): Read {
   if (name === 'targetingKey') return readTargetingKey
@@ -34,8 +34,8 @@ function readTargetingKey({ targetingKey }: EvaluationContext): unknown {
 }
 
 /**
- * Returns what a request contains for a `bigint`, a String object, or a value with `toJSON`. Programs that evaluate
- * themselves get the same result.
+ * Converts a `bigint`, a String object or a value with `toJSON` to what a request would carry, so that local and remote
+ * evaluation agree.
  */
 export function asSent(value: unknown): unknown {
   if (typeof value === 'bigint') return String(value)
@@ -43,7 +43,7 @@ export function asSent(value: unknown): unknown {
   return typeof value.toJSON === 'function' ? value.toJSON() : value instanceof String ? String(value) : value
 }
 
-/** Compiles the subject of a rollout: the first of the attributes with a value. */
+/** Compiles the lookup of a rollout's subject, which is the first of the attributes that has a value. */
 export function compileSubject(
   bucketBy: string | readonly string[],
 ): (context: EvaluationContext) => string | undefined {
@@ -62,8 +62,8 @@ export function compileSubject(
 }
 
 /**
- * Returns the subject as text: a non-empty string, a number or a boolean. Rollouts, overrides and segments share this
- * function, so that a subject is the same everywhere.
+ * Converts a non-empty string, number or boolean to a subject ID. Rollouts, overrides and segments all use this, so
+ * they agree on who a subject is.
  */
 export function subjectText(value: unknown): string | undefined {
   if (typeof value === 'string') return value === '' ? undefined : value

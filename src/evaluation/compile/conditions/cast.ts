@@ -18,9 +18,9 @@ const booleans: ReadonlyMap<unknown, boolean> = new Map<unknown, boolean>([
 ])
 
 /**
- * Converts a value to another type, for example while a new version of a program expects another type. Converts only
- * unambiguous values: `true`, 1, "1" and "true" are the same boolean; a boolean is the number 1 or 0; scalars, objects
- * and lists have a text; JSON text is parsed. Never throws.
+ * Casts a value to another type, such as the one that a new version of an application expects. Only unambiguous casts
+ * succeed: `true`, 1, "1" and "true" are the same boolean, a boolean becomes 1 or 0, scalars, objects and lists can
+ * become strings, and JSON strings are parsed. Never throws.
  */
 export function cast(value: Json, as: FlagType): Cast {
   switch (as) {

@@ -5,7 +5,7 @@ import { operatorNamed } from './operators.ts'
 
 type Comparison = Extract<Condition, { readonly attribute: string }>
 
-/** The result of a comparison. It is `undecided` if only its compiled test knows it, such as for a list. */
+/** The outcomes of a comparison. `undecided` means that its compiled test has to run, as it does for a list. */
 export const fails = 0
 export const holds = 1
 export const undecided = 2
@@ -48,8 +48,8 @@ interface Group {
 }
 
 /**
- * Finds the results of many comparisons with a few lookups for each attribute, instead of a call for each. Knows texts,
- * their beginnings and ends, and limits of numbers and versions.
+ * Decides many comparisons with a few lookups per attribute instead of one call per comparison. Indexes exact strings,
+ * prefixes, suffixes, and bounds on numbers and versions.
  */
 export class ComparisonIndex {
   readonly #numbers = new Map<string, number>()

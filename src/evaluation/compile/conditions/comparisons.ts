@@ -35,7 +35,7 @@ function anyItem(actual: unknown, holds: (item: unknown) => boolean, stepsAnItem
   return false
 }
 
-/** Tests the values. Most conditions have only one, and a direct call is several times faster. */
+/** Tests whether any value matches. Most conditions have just one, and a direct call is several times faster. */
 export function any<Actual, Value>(
   values: readonly Value[],
   holds: (actual: Actual, value: Value) => boolean,

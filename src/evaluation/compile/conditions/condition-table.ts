@@ -10,15 +10,15 @@ interface Tested {
   readonly condition: Condition | undefined
 }
 
-/** Marks lists of conditions that their flag must test: one fails, or counts towards its limit for list items. */
+/** Marks a condition list that its flag has to test itself, because one fails or counts toward its list item limit. */
 export const failedPlace = -1
 
 /** The result of a test before it has run for the current request. */
 const untested = 3
 
 /**
- * The conditions of many flags of one namespace. A rule begins with comparisons that an index decides, or consists of
- * them. Each other test runs at most once for a request.
+ * The conditions of a namespace's flags. An index decides the comparisons that a rule starts with, which may be all of
+ * it. Every other test runs at most once per request.
  */
 export class ConditionTable {
   readonly #comparisons = new ComparisonIndex()

@@ -6,8 +6,8 @@ const encoder = new TextEncoder()
 export type HideId = ((id: string) => string) | undefined
 
 /**
- * Private rulesets contain hashes instead of ids: 96 bits of the SHA-256 of salt, space and id, in base64. Readers can
- * only test ids that they know. Throws CompileError if SHA-256 is not loaded.
+ * Private rulesets replace IDs with hashes, so a reader can only test IDs that it already knows. A hash is 96 bits of
+ * the SHA-256 of salt, space and ID, in base64. Throws CompileError if SHA-256 is not loaded.
  */
 export function compileHideId(salt: string | undefined): HideId {
   if (salt === undefined) return undefined

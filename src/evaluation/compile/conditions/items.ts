@@ -18,7 +18,7 @@ function contextOf(item: unknown): EvaluationContext {
   return isObject(item) ? item : { item }
 }
 
-/** Tests whether one item matches, or all of at least one. `stepsAnItem` is the cost per item. */
+/** Tests whether some item matches, or every item of a non-empty list. `stepsAnItem` is the cost per item. */
 export function testItems(
   kind: 'some' | 'every',
   test: Test,

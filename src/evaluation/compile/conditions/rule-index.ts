@@ -3,8 +3,8 @@ import { compileAttribute } from './attribute.ts'
 import { toBoolean, toNumber } from './operands.ts'
 
 /**
- * A necessary part of a condition: an attribute with one of these values. Other contexts reach nothing else in the
- * condition, so skipping it for them changes no result and hides no error.
+ * A precondition of a rule: the attribute must have one of these values. For other contexts the condition
+ * short-circuits there, so skipping it changes no result and hides no error.
  */
 export interface Gate {
   readonly attribute: string
@@ -37,9 +37,9 @@ export function gateOf(condition: Condition): Gate | undefined {
 }
 
 /**
- * Indexes rules that compare one attribute with texts, such as one rule per plan, country or tenant. A context then
- * tests only its own rules. Returns undefined if an index does not help. The first rule must be one of them, so that
- * every evaluation reads the attribute and fails in the same way as without the index.
+ * Indexes rules that compare one attribute with strings, such as one rule per plan, country or tenant, so that a
+ * context only tests the rules that can match it. Returns undefined if an index would not help. The first rule must be
+ * indexable, so that every evaluation reads the attribute and fails just as it would without the index.
  */
 export function indexRules<Rule extends Gated>(rules: readonly Rule[]): FindRules<Rule> | undefined {
   const attribute = rules[0]?.gate?.attribute

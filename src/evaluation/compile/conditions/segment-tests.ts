@@ -20,8 +20,8 @@ interface Compiled extends SegmentTest {
 }
 
 /**
- * The compiled segments of a namespace, shared by all flags. Compiles a segment on first use and keeps it until it or a
- * segment behind it changes.
+ * A namespace's compiled segments, shared by all flags. Each is compiled on first use and cached until it or a segment
+ * that it refers to changes.
  */
 export class SegmentTests {
   readonly #source: (key: string) => SegmentSource | undefined
@@ -136,7 +136,9 @@ export function toUserSet(users = noUsers): ReadonlySet<string> {
   return set
 }
 
-/** Segments apply to all environments, but the results of flags differ between them. */
+/**
+ * A segment cannot refer to a flag, because segments apply to all environments and flag results differ between them.
+ */
 export const noFlagsInSegments = {
   flag: () => 'is not allowed in segments, because the result of a flag depends on the environment',
 } as const

@@ -21,9 +21,9 @@ const indexed: ReadonlySet<Operator> = new Set([
   'unleash:IN',
   'launchdarkly:in',
 ])
-/** A text search. A context can contain texts of 64 KiB. */
+/** The cost of a substring search. Strings in a context can be 64 KiB long. */
 export const searchSteps = 10
-/** A pattern match. */
+/** The cost of matching a regular expression. */
 export const patternSteps = 100
 /** Steps per value for operators that need more than a comparison. */
 const stepsAValue: Readonly<Partial<Record<Operator, number>>> = {
@@ -34,7 +34,7 @@ const stepsAValue: Readonly<Partial<Record<Operator, number>>> = {
   'unleash:REGEX': patternSteps,
 }
 
-/** Returns the steps of a condition without its references. */
+/** Returns a condition's cost in steps, excluding the flags and segments that it refers to. */
 export function conditionSteps(condition: Condition): number {
   if ('all' in condition) return condition.all.reduce((sum, one) => sum + conditionSteps(one), 1)
   if ('any' in condition) return condition.any.reduce((sum, one) => sum + conditionSteps(one), 1)
@@ -59,7 +59,7 @@ function jsonSteps(value: Json): number {
   return Object.values(value).reduce((sum: number, inner) => sum + jsonSteps(inner), 1)
 }
 
-/** Returns the steps of a flag in one environment. */
+/** Returns a flag's cost in steps in one environment. */
 export function targetingSteps({ prerequisites = [], overrides = {}, rules = [], fallthrough }: Targeting): number {
   const ruleSteps = rules.reduce((sum, rule) => sum + conditionSteps(rule.if) + serveSteps(rule.serve), 0)
   return (
@@ -67,7 +67,7 @@ export function targetingSteps({ prerequisites = [], overrides = {}, rules = [],
   )
 }
 
-/** Returns the steps of a segment. Its lists are indexed. */
+/** Returns a segment's cost in steps. Its user lists are indexed. */
 export function segmentSteps(segment: SegmentDefinition): number {
   return 1 + (segment.if ? conditionSteps(segment.if) : 0)
 }
@@ -77,8 +77,8 @@ function serveSteps(serve: Serve): number {
 }
 
 /**
- * Maximum steps of a stored flag: the content of the largest possible flag, about 200 ms. Flags from before
- * `evaluationStepsMax` existed keep working, and their exports can be imported.
+ * The step limit for stored flags, which fits the largest possible flag (about 200 ms). It keeps flags that predate
+ * `evaluationStepsMax` working, and their exports importable.
  */
 export const storedStepsMax = 20 * evaluationStepsMax
 
@@ -94,7 +94,7 @@ export interface ReferenceSource {
   segment(key: string): SegmentDefinition | undefined
 }
 
-/** Returns the maximum steps of an evaluation, including all references, each once. */
+/** Returns an evaluation's worst-case cost in steps, counting each referenced flag and segment once. */
 export function stepsWithReferences(targeting: Targeting, referenceSource: ReferenceSource): number {
   const { flags, segments } = flagReferences(targeting)
   let steps = targetingSteps(targeting)
@@ -110,7 +110,7 @@ export function stepsWithReferences(targeting: Targeting, referenceSource: Refer
   return steps + segmentsSteps(asked, referenceSource)
 }
 
-/** Returns the steps of segments, including those that they refer to. */
+/** Returns the cost in steps of these segments and those that they refer to. */
 export function segmentsSteps(keys: Iterable<string>, { segment }: Pick<ReferenceSource, 'segment'>): number {
   const named = (key: string) => {
     const found = segment(key)

@@ -25,7 +25,7 @@ const lenientVersion = /^[vV]?(\d{1,16})(?:\.(\d{1,16})(?:\.(\d{1,16}))?)?([-+]\
 /** The last parsed text, because many conditions read the same attribute. */
 let last: { readonly text: string; readonly version: SemVer | undefined } | undefined
 
-/** Parses a semantic version. Accepts a leading v or V. Missing last numbers count as 0. */
+/** Parses a semantic version. Accepts a leading v or V. A missing minor or patch number counts as 0. */
 export function toSemver(value: unknown): SemVer | undefined {
   if (typeof value !== 'string') return undefined
   if (last?.text !== value) last = { text: value, version: parseLeniently(value) }

@@ -3,7 +3,7 @@ import type { Step } from './trace.ts'
 /** Steps that only combine others. */
 const combining: ReadonlySet<string> = new Set(['rule', 'all', 'any', 'not'])
 
-/** Returns one step for each rule that does not match, its first condition that fails, and all other steps. */
+/** Shortens a trace: a rule that did not match keeps only its first failing condition. All other steps remain. */
 export function decisiveSteps(steps: readonly Step[]): readonly Step[] {
   const failed = steps.flatMap(({ kind, at, outcome }) => (kind === 'rule' && outcome !== true ? [at] : []))
   const shown = new Set<string>()

@@ -8,7 +8,7 @@ interface TracedFlag {
   evaluate(context: EvaluationContext, nowMs: number, decisions: undefined, trace: Trace): Evaluation
 }
 
-/** A result with its steps. */
+/** An evaluation result and the steps that led to it. */
 export interface Explanation {
   readonly evaluation: Evaluation
   readonly steps: readonly Step[]

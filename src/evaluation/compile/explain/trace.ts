@@ -18,7 +18,7 @@ export type StepKind =
   | 'serve'
   | 'error'
 
-/** A decision of an evaluation. */
+/** One decision made during an evaluation. */
 export interface Step {
   readonly kind: StepKind
   /** Its path in the flag, such as `rules[0].if.all[1]`, or in a segment, such as `segment:beta.if`. */

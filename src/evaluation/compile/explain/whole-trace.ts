@@ -3,8 +3,8 @@ import { partKeysOf } from '../../model/part-keys.ts'
 import type { Step, Trace } from './trace.ts'
 
 /**
- * Tests the condition of a segment. Explains a segment that is stored in parts like any other, because users do not
- * know the parts. `whole` is the path of the segment.
+ * Tests a segment's condition. A segment that is stored in parts is traced as one, because users never see the parts.
+ * `whole` is the segment's path.
  */
 export function testWhole(
   segment: SegmentDefinition,

@@ -4,8 +4,9 @@ import { sameJson } from '../../model/values/same-json.ts'
 import { bucketOfPart } from '../vendors/parts.ts'
 
 /**
- * Removes `buckets` from edited rollouts of flagd whose new weights need finer parts. An imported rollout can have
- * three parts, of which 10 % would be a third. The order of the subjects stays, so that a larger weight keeps them.
+ * Removes `buckets` from edited flagd rollouts whose new weights need a finer resolution. An imported rollout may have
+ * only three buckets, which would turn 10% into a third. Subjects keep their order, so raising a weight drops none of
+ * them.
  */
 export function withFinerBuckets(flag: FlagDefinition, held: FlagDefinition): FlagDefinition {
   if (!holdersIn(flag).some((holder) => servesOf(holder).some(isTooCoarse))) return flag

@@ -15,8 +15,8 @@ export function servedToAll(evaluation: Evaluation): ServeTable {
 }
 
 /**
- * Returns a function that always returns this answer. A separate function, because a closure inside a compiler would
- * keep the whole compilation in memory.
+ * Returns an evaluator with a constant result. It is a separate function because a closure created inside the compiler
+ * would keep the whole compilation in memory.
  */
 export function evaluatorOf(evaluation: Evaluation): () => Evaluation {
   return () => evaluation

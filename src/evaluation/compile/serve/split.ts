@@ -39,7 +39,7 @@ export interface Assignment {
 /** Stored separately, because evaluations are serialized as they are. */
 const splits = new WeakMap<object, Split>()
 
-/** Returns undefined except for subjects of rollouts whose variations are compared. */
+/** Returns the subject's assignment, or undefined unless it comes from a rollout whose variations are compared. */
 export function assignmentOf(
   evaluation: Partial<Pick<Evaluation, 'variation'>>,
   context: EvaluationContext,

@@ -1,7 +1,7 @@
 import type { FlagDefinition, SegmentDefinition } from '../../model/model.ts'
 import { isRecurring, type ScheduledInstant, scheduledInstants } from './scheduled-instants.ts'
 
-/** A resource that changed by schedule, and the time. */
+/** A flag or segment whose scheduled change is due, and the time of that change. */
 export interface DueChange extends ScheduledInstant {
   readonly name: string
 }
@@ -63,7 +63,7 @@ export class ScheduleQueue {
   }
 }
 
-/** A client can hold invalid definitions. They fail when they are evaluated, and have no schedule. */
+/** A client can hold invalid definitions. They count as having no schedule, and fail when evaluated. */
 function instantsOf(definition: FlagDefinition | SegmentDefinition, nowMs: number): readonly ScheduledInstant[] {
   try {
     return scheduledInstants(definition, nowMs)

@@ -4,7 +4,7 @@ import { bucketsCount } from '../../model/names.ts'
 import { type Compilation, CompileError, compilePart } from '../compilation.ts'
 import { parseInstant } from './instant.ts'
 
-/** The weights as bucket ranges, valid from one instant. */
+/** A rollout's weights as bucket ranges, from a given time on. */
 export interface Allocation<Share> {
   readonly fromMs: number
   /** The content of each range, in order. */

@@ -20,8 +20,8 @@ const rampParts = 100
 const rampPartMsMin = 10_000
 
 /**
- * Returns all instants in the definition, for every environment, in ascending order without duplicates. Skips invalid
- * dates. Recurring windows have no end: with `nowMs`, the result contains their next changes.
+ * Returns the times of a definition's scheduled changes in all environments, sorted and without duplicates. Skips
+ * invalid dates. Recurring windows never end, so only their next changes after `nowMs` are included, if it is given.
  */
 export function scheduledInstants(
   definition: FlagDefinition | SegmentDefinition,
@@ -61,7 +61,7 @@ export function scheduledInstants(
   return [...found].map(([atMs, registers]) => ({ atMs, registers: [...registers] })).sort((a, b) => a.atMs - b.atMs)
 }
 
-/** Returns whether a definition has recurring windows, so that its instants never end. */
+/** Returns whether a definition has recurring windows, and so never runs out of scheduled changes. */
 export function isRecurring(definition: FlagDefinition | SegmentDefinition): boolean {
   const environments = 'variations' in definition ? Object.values(definition.environments ?? {}) : []
   return [definition, ...environments].some((part) => conditionsOf(part).some((condition) => 'during' in condition))

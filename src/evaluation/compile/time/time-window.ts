@@ -41,8 +41,8 @@ function minutesOf(time: string): number {
 }
 
 /**
- * Returns whether a time is in the window, as the clocks of its time zone show it, also on days on which they change.
- * Throws CompileError; `within` is the path of the window.
+ * Compiles a test for whether a time is in the window. It follows local time in the window's zone, including daylight
+ * saving changes. Throws CompileError, with `within` as the window's path.
  */
 export function compileWindow(
   { days = weekdays, from = '00:00', to = '24:00', timeZone = 'UTC' }: TimeWindow,
@@ -91,8 +91,8 @@ function clockChange(clock: LocalClock, fromMinute: number): number | undefined 
 const knownChanges = new BoundedCache<string, { readonly fromMs: number; readonly changes: readonly number[] }>(1_000)
 
 /**
- * Returns the next times at which the window begins or ends, in ascending order: those of a week or, without any, of
- * two weeks, because the clocks can skip the hour of a weekly window. Throws CompileError.
+ * Returns the times at which the window opens or closes in the coming week, in order. If there are none, it looks two
+ * weeks ahead, because a daylight saving change can skip a weekly window. Throws CompileError.
  */
 export function windowChanges(window: TimeWindow, nowMs: number): readonly number[] {
   const name = JSON.stringify(window)

@@ -3,8 +3,8 @@ import { type Compare, type Compile, CompileError } from '../compilation.ts'
 import { scalars, texts } from '../conditions/operands.ts'
 
 /**
- * Comparisons that are stricter in flagd's JsonLogic than in our operators: texts never count as numbers, and lists are
- * not searched. Imported rules can therefore be edited as conditions without changing results.
+ * Comparisons that are stricter in flagd's JsonLogic than in our operators: strings never count as numbers, and lists
+ * are not searched. They let users edit imported rules as conditions without changing the results.
  */
 export const flagdConditionOperators: Readonly<Record<FlagdOperator, Compile>> = {
   'flagd:in': identical,

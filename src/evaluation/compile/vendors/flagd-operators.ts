@@ -50,7 +50,7 @@ function semVer(operands: unknown): boolean | null {
   return comparisons[operator]?.(one, other) ?? null
 }
 
-/** Parses a semantic version. Accepts a leading v and missing last numbers. */
+/** Parses a semantic version, allowing a leading v and a missing minor or patch number. */
 export function lenientVersion(value: unknown): SemVer | null {
   const text = String(value).replace(/^[vV]/, '')
   return parse(text) ?? (/^\d+(\.\d+)?$/.test(text) ? coerce(text) : null)

@@ -9,9 +9,9 @@ import { bucketOfPart } from './parts.ts'
 const partsABucket = 10
 
 /**
- * The algorithm `goff`: FNV-1a of `{salt or flag key}{subject}` in UTF-8, modulo the sum of the percentages in
- * thousandths. `buckets` is that sum in hundredths. The subject is a non-empty text. Other contexts get the caller's
- * default.
+ * The `goff` algorithm: FNV-1a of `{salt or flag key}{subject}` in UTF-8, modulo the sum of the percentages in
+ * thousandths. `buckets` is that sum in hundredths. The subject must be a non-empty string, or the context gets the
+ * caller's default.
  */
 export function goffBuckets(bucketing: ImportedBucketing, flagKey: string): Buckets {
   const { bucketBy = 'targetingKey', salt = flagKey, buckets = bucketsCount } = bucketing

@@ -5,9 +5,9 @@ type Text = (text: string, value: string) => boolean
 type Whole = (number: number, value: number) => boolean
 
 /**
- * Comparisons of GO Feature Flag's query language. The operand determines the type of the attribute. Attributes of
- * another type never match, not even with `ne`. Texts ignore case and integers ignore fractions, except with `in`. For
- * operands with a fraction, our own operators are equivalent.
+ * The comparisons in GO Feature Flag's query language. The attribute must have the operand's type, or it never matches,
+ * even with `ne`. Strings ignore case and integers ignore fractions, except with `in`. Fractional operands use our own
+ * operators, which are equivalent.
  */
 export const goffOperators: Readonly<Record<GoffOperator, Compile>> = {
   'goff:eq': comparing(
@@ -72,8 +72,8 @@ function isWhole(value: unknown): value is number {
 const ascii = /^\p{ASCII}*$/u
 
 /**
- * Converts each character separately, as Go does. JavaScript considers the context of a sigma, and converts a dotted I
- * to two characters.
+ * Folds case one character at a time, as Go does. JavaScript treats a sigma differently depending on its position, and
+ * turns a dotted I into two characters.
  */
 export function fold(text: string): string {
   if (ascii.test(text)) return text.toLowerCase()

@@ -10,9 +10,8 @@ const hashMax = 2 ** 60
 const partsABucket = 10
 
 /**
- * The algorithm `launchdarkly`: the first 15 hexadecimal digits of SHA-1 of `{salt}.{subject}` in UTF-8. `salt` is
- * `{flag key}.{salt of the flag}`, or the seed of the rollout. Subjects are texts and whole numbers. Other contexts are
- * in the bucket 0.
+ * The `launchdarkly` algorithm: the first 15 hex digits of the SHA-1 of `{salt}.{subject}` in UTF-8. `salt` is
+ * `{flag key}.{flag salt}`, or the rollout's seed. A subject must be a string or an integer, or it lands in bucket 0.
  */
 export function launchDarklyBuckets(bucketing: ImportedBucketing, flagKey: string): Buckets {
   const { bucketBy = 'targetingKey', salt = `${flagKey}.${flagKey}`, buckets } = bucketing

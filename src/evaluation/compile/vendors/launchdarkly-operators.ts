@@ -5,9 +5,9 @@ import { any, reading } from '../conditions/comparisons.ts'
 import { library } from '../libraries.ts'
 
 /**
- * Comparisons of LaunchDarkly, whose semantics differ from ours: the text `21` is not a number, `true` is not a
- * boolean, and a version has no leading v. As with our own operators, a list matches if one of its items does. Values
- * of another type never match, without an error.
+ * LaunchDarkly's comparisons, which are stricter than ours: the string `21` is not a number, the string `true` is not a
+ * boolean, and a version has no leading v. As with our operators, a list matches if any item does. A value of the wrong
+ * type is a mismatch, not an error.
  */
 export const launchDarklyOperators: Readonly<Record<LaunchDarklyOperator, Compile>> = {
   'launchdarkly:in': (values) => {
@@ -53,7 +53,7 @@ export function toInstant(value: unknown): number | undefined {
   return Number.isNaN(instantMs) ? undefined : instantMs
 }
 
-/** Missing last numbers count as 0. */
+/** A missing minor or patch number counts as 0. */
 export function toVersion(value: unknown): SemVer | undefined {
   if (typeof value !== 'string' || value.startsWith('v')) return undefined
   const { parse } = library('semver')

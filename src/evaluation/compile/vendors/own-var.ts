@@ -3,8 +3,8 @@ import { type LogicEngine, splitPathMemoized } from 'json-logic-engine'
 type VarMethod = (operand: unknown, data: unknown, above: unknown[], engine: LogicEngine) => unknown
 
 /**
- * The operator `var` without inherited properties. With the engine's own version, `constructor.constructor.name`
- * returns `Function`. It is slower, so literal paths without inherited names use the engine's version, `engineVar`.
+ * A `var` operator that ignores inherited properties. With the built-in one, `constructor.constructor.name` returns
+ * `Function`. Ours is slower, so literal paths without inherited names still use `engineVar`.
  */
 export function ownVar(engineVar: VarMethod): VarMethod {
   return (operand, data, above, engine) => {
@@ -23,7 +23,7 @@ export function ownVar(engineVar: VarMethod): VarMethod {
 
 const prototypes = [Object, String, Array, Number, Boolean, Function].map((kind) => kind.prototype as object)
 
-/** True if a path can name an inherited property. Calculated paths can. */
+/** True if a path could name an inherited property, as any computed path could. */
 export function mayInherit(operand: unknown): boolean {
   const path = Array.isArray(operand) ? operand[0] : operand
   if (typeof path === 'number') return false

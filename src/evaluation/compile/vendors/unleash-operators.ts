@@ -7,9 +7,9 @@ import type { Pattern } from '../conditions/pattern-pool.ts'
 import { library } from '../libraries.ts'
 
 /**
- * Operators of Unleash whose semantics differ from ours, as in its client specification 6 and unleash-client 6.12. They
- * read every attribute as text. Invalid constraints never match, without an error. `NOT_IN` is missing because it is
- * the negation of `IN`.
+ * The Unleash operators that behave differently from ours, following client specification 6 and unleash-client 6.12.
+ * They read every attribute as a string. An invalid constraint is a mismatch, not an error. `NOT_IN` is expressed by
+ * negating `IN`.
  */
 export const unleashOperators: Readonly<Record<UnleashOperator, Compile>> = {
   'unleash:IN': oneOf,

@@ -9,7 +9,7 @@ import { launchDarklyOperators } from './launchdarkly-operators.ts'
 import { unleashBuckets, unleashVariantBuckets } from './unleash-buckets.ts'
 import { unleashOperators } from './unleash-operators.ts'
 
-/** The operators, hash functions and dates of other servers, which imported flags keep. */
+/** Vendor-specific operators, hash functions and date parsing, which imported flags keep using. */
 export const vendorRules: Libraries['foreign'] = {
   operators: { ...flagdConditionOperators, ...unleashOperators, ...goffOperators, ...launchDarklyOperators },
   buckets: {

@@ -1,5 +1,5 @@
 /**
- * Returns JSON with sorted object members, so that equal values have equal texts. Accepts all results of JSON.parse.
+ * Serializes with sorted keys, so that equal values produce equal strings. Accepts anything that JSON.parse returns.
  */
 export function canonicalJson(value: unknown): string {
   return JSON.stringify(sorted(value))

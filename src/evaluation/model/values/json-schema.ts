@@ -75,7 +75,7 @@ const keywords = plainKeywords.extend({
   ...Object.fromEntries(unsupported.map((name) => [name, z.undefined('is not supported').optional()])),
 })
 
-/** Returns where a value differs from its schema. Each part of the schema reads each part of the value at most once. */
+/** Returns where a value violates its schema. Each part of the schema reads each part of the value at most once. */
 export function differences(schema: JsonSchema, value: Json, path: string): InputIssue[] {
   if (typeof schema === 'boolean') return schema ? [] : [{ path, message: 'is not allowed' }]
   const { anyOf, oneOf, allOf = [], not } = schema

@@ -5,7 +5,7 @@ const offset = /:\d\d(?:[ap]m)?[+-]\d/i
 /** ECMAScript reads these forms as UTC. */
 const isoDate = /^(?:\d{4}|[+-]\d{6})(?:-\d\d){0,2}$/
 
-/** Returns whether `Date.parse` would read a text in the time zone of the process. */
+/** Returns whether `Date.parse` would interpret a string in the process's local time zone. */
 export function lacksZone(text: string): boolean {
   if (zone.test(text) || offset.test(text.replace(/\s|\.\d+/g, ''))) return false
   return !isoDate.test(text) && !Number.isNaN(Date.parse(text))

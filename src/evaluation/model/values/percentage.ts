@@ -38,9 +38,9 @@ function isPercentage(value: number): boolean {
 }
 
 /**
- * Returns a fallthrough that serves `variation` to a percentage of subjects (0 to 100, in steps of 0.01), and the off
- * variation or the only other one to the rest. Keeps the hash and the order of an existing rollout, so that a larger
- * percentage keeps all current subjects, and its guards. Returns a string with the reason if this is impossible.
+ * Returns a fallthrough that serves `variation` to a percentage of subjects (0 to 100, in steps of 0.01). The rest get
+ * the off variation, or the only other one. An existing rollout keeps its guards, hash and order, so raising the
+ * percentage drops nobody. If this is impossible, returns the reason as a string.
  */
 export function percentageServe(
   percentage: number,
@@ -67,15 +67,15 @@ export function percentageServe(
   return weightsServe(isTurned ? weights.reverse() : weights, fallthrough)
 }
 
-/** Returns a fallthrough with these weights, and with the hash and the guards of the former one. */
+/** Returns a fallthrough with these weights, keeping the previous one's hash and guards. */
 export function weightsServe(weights: readonly Weight[], former: Serve | undefined): RolloutServe {
   const { algorithm, bucketBy, salt, buckets, guards } = former && 'rollout' in former ? former.rollout : {}
   return { rollout: { ...withoutUndefined({ algorithm, bucketBy, salt, buckets, guards }), weights } }
 }
 
 /**
- * Returns the weights with another percentage of one variation. The others keep their order and proportions. Returns
- * undefined if no other variation has a weight.
+ * Sets one variation's percentage. The others keep their order and proportions. Returns undefined if no other variation
+ * has any weight.
  */
 export function withPercentage(
   weights: readonly Weight[],
@@ -104,7 +104,7 @@ export function mainVariation({ variations }: Pick<FlagDefinition, 'variations'>
   return Object.hasOwn(variations, 'on') ? 'on' : Object.keys(variations).find((name) => variations[name] === true)
 }
 
-/** Converts a serve to a merge patch of `fallthrough` that ends all steps and a bandit. */
+/** Converts a serve to a merge patch for `fallthrough` that also cancels all steps and any bandit. */
 export function fallthroughPatch(serve: Serve): object {
   const rollout = 'rollout' in serve ? serve.rollout : undefined
   const ended = { schedule: null, curve: null, bandit: null, waitingSteps: null, release: null }

@@ -9,8 +9,8 @@ type Issue = z.core.$ZodIssue
 const knownMark = 'known: '
 
 /**
- * Pass this to `safeParse`, so that faults about unknown properties suggest similar ones. The final errors of zod lack
- * the schema, so their message, which no fault shows, lists its properties.
+ * Pass this to `safeParse` so that issues about unknown properties can suggest similar ones. Zod's final errors do not
+ * include the schema, so the known names travel in the message, which users never see.
  */
 export const withKnownNames: z.core.ParseContext<Issue> = {
   error: ({ code, inst }) =>
@@ -19,7 +19,7 @@ export const withKnownNames: z.core.ParseContext<Issue> = {
       : undefined,
 }
 
-/** Converts the errors of zod to faults, one per unknown property, with paths as in the API. */
+/** Converts Zod errors to input issues with API-style paths. Each unknown property gets its own issue. */
 export function shapeIssues(error: z.ZodError | undefined): InputIssue[] {
   return (error?.issues ?? []).flatMap((issue) => flatten(issue, []))
 }

@@ -19,7 +19,7 @@ export function areSimilar(one: string, other: string): boolean {
   return isShortForm || isOneLetter || areExchanged
 }
 
-/** Returns the event that is probably meant. Programs write `add-to-cart` also as `add_to_cart` and `Add to cart`. */
+/** Returns the event that was probably meant, such as `add-to-cart` for `add_to_cart` or `Add to cart`. */
 export function similarEvent(events: readonly string[], event: string): string | undefined {
   const plain = (name: string) => name.replace(/[^\p{L}\p{N}]/gu, '').toLowerCase()
   return events.find((other) => areSimilar(plain(other), plain(event)))

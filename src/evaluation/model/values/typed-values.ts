@@ -8,7 +8,7 @@ import { findLongNumber, parseExactly } from './whole-numbers.ts'
 const ofNumbers = new Set(['lt', 'lte', 'gt', 'gte', 'between', 'modulo', 'sizeEq', 'sizeGt', 'sizeLt'])
 const ofTexts = /^(semver|text|startsWith|endsWith|contains|notContains|matches|cidr|notCidr|typeIs)/
 
-/** True for operators that accept only texts. */
+/** True for operators that only accept strings. */
 export function comparesTexts(op: string): boolean {
   return ofTexts.test(op)
 }
@@ -30,8 +30,8 @@ interface Comparison {
 }
 
 /**
- * Parses the values of a condition that a user typed. Values in quotes are texts. If the known values are all texts,
- * the new ones are too. Returns a string with the reason if the text has no clear meaning.
+ * Parses the condition values that a user typed. Quoted values are strings, and so are all new values if the known ones
+ * are. If the input is ambiguous, returns the reason as a string.
  */
 export function parseValues(typed: string, { op, known = [] }: Comparison): Json[] | string {
   const [, square, round] = (ofLists.has(op) && inBrackets.exec(typed)) || []
@@ -51,7 +51,7 @@ export function parseValues(typed: string, { op, known = [] }: Comparison): Json
   return parseItems(text).flatMap((item) => (item.isQuoted ? [item.text] : toValues(item.text)))
 }
 
-/** Returns how to write `1,5` after an operator that usually has one value, because it can be one number or two. */
+/** Explains how to rewrite `1,5`, which could be one number or two, after an operator that usually takes one value. */
 export function ambiguousComma(text: string, { op, known = [] }: Comparison): string | undefined {
   const [, whole, decimals] = withComma.exec(text) ?? []
   if (!ofOneValue.has(op) || whole === undefined || areTexts(known)) return undefined
@@ -71,7 +71,7 @@ function localNumbers(text: string, op: string): number[] | string | undefined {
   return whole === undefined ? undefined : `must be written as ${whole}.${decimals} or ${whole}${decimals}`
 }
 
-/** Formats values so that `parseValues` returns them, if they are the known ones. */
+/** Formats values so that they round-trip through `parseValues` when passed as its known values. */
 export function formatValues(values: readonly Json[], { op }: Comparison): string {
   if (op === 'eqJson') return JSON.stringify(values).slice(1, -1)
   const isText = ofNumbers.has(op) || ofTexts.test(op) || areTexts(values)
@@ -104,7 +104,7 @@ function isCapitalBoolean(text: string): boolean {
   return /^(?:true|false)$/i.test(text) && text !== text.toLowerCase()
 }
 
-/** A boolean or a number, if it is written as in JSON. `2.10`, `007` and `1e3` are versions and ids. */
+/** Parses a boolean or number only in its canonical JSON form, because `2.10`, `007` and `1e3` are versions or IDs. */
 export function plainValue(text: string): Json {
   if (text === 'true' || text === 'false') return text === 'true'
   const value = parseJson(text)
@@ -143,8 +143,8 @@ export function commonType(values: readonly Json[]): FlagType | undefined {
 }
 
 /**
- * Returns undefined for invalid JSON, and if JSON readers would round a number. Unlike `parseDefinition`, it does not
- * search for the cause, because lists contain thousands of texts that are not JSON.
+ * Returns undefined if the JSON is invalid or a number would be rounded. Unlike `parseDefinition`, it does not diagnose
+ * the cause, because a list can hold thousands of strings that are not JSON.
  */
 export function parseJson(text: string): Json | undefined {
   try {

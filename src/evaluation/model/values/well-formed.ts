@@ -27,8 +27,8 @@ export function* illFormedParts(root: unknown, depthMax: number): Generator<Inpu
 }
 
 /**
- * Returns a copy without most issues that `findIllFormed` can find: half of a surrogate pair becomes U+FFFD, as in
- * UTF-8, `__proto__` is omitted, and what nests deeper than `levels` becomes null.
+ * Returns a copy that fixes most of what `findIllFormed` reports. A lone surrogate becomes U+FFFD, as in UTF-8,
+ * `__proto__` is dropped, and anything nested deeper than `levels` becomes null.
  */
 export function repaired(value: unknown, levels: number): unknown {
   if (typeof value === 'string') return value.toWellFormed()
@@ -63,7 +63,7 @@ export function nestsDeeperThan(value: unknown, levels: number): boolean {
   return false
 }
 
-/** True if JSON contains -0. The depth must be checked before. */
+/** True if a JSON value contains -0. Check its depth first. */
 export function holdsNegativeZero(value: unknown): boolean {
   if (typeof value !== 'object' || value === null) return Object.is(value, -0)
   if (Array.isArray(value)) return value.some(holdsNegativeZero)

@@ -34,7 +34,9 @@ export function parseDefinition(text: string, warn?: (warning: string) => void):
   return value
 }
 
-/** Like `parseExactly`, but returns their digits as text, for contexts and other data that is not stored. */
+/**
+ * Like `parseExactly`, but returns unsafe integers as digit strings. For contexts and other data that is not stored.
+ */
 export function parseDigits(text: string): unknown {
   return longNumber.test(text) ? parseJson(JSON.stringify(parseJson(text, exactly), digitsOf)) : parseJson(text)
 }
@@ -70,7 +72,7 @@ export function findLongNumber(value: unknown, path = ''): InputIssue | undefine
   return undefined
 }
 
-/** Replacer for `JSON.stringify` that writes a `bigint` as the text of its digits, and the content of collections. */
+/** A `JSON.stringify` replacer that writes a `bigint` as a digit string, and a Set or Map as its contents. */
 export function digitsOf(_name: string, value: unknown): unknown {
   return typeof value === 'bigint' ? String(value) : withoutCollection(value)
 }

@@ -1,4 +1,4 @@
-/** Converts a Set to a list and a Map to an object. JSON has both as empty objects. */
+/** Converts a Set to an array and a Map to an object. `JSON.stringify` would write both as `{}`. */
 export function withoutCollection(value: unknown): unknown {
   if (typeof value !== 'object') return value
   if (value instanceof Set) return [...value]

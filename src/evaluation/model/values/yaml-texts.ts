@@ -21,8 +21,9 @@ const ofValues = new Set(['variations', 'variants', 'metadata', 'schema', 'jsonL
 const ofEqualValues = new Set(['eq', 'neq', 'in', 'notIn', 'contains', 'notContains', 'arrayContainsAny'])
 
 /**
- * Restores texts that YAML converts: keys, such as the user `007` or the variation `on` of YAML 1.1, and in places for
- * texts numbers with leading zeros and words such as `True`. The name of a variation also keeps forms such as `1.0`.
+ * Restores strings that YAML coerced to other types. This covers keys, such as the user `007` or (in YAML 1.1) the
+ * variation `on`, and values such as `007` or `True` where a string is expected. Variation names also keep forms such
+ * as `1.0`.
  */
 export function restoreTexts(document: Document): void {
   visit(document, {
