@@ -19,7 +19,7 @@ import { addUsageCommand } from './usage/cli/usage.ts'
 import { addUserCommand } from './user-removal/cli.ts'
 import { addWebhookCommands } from './webhooks/cli.ts'
 
-/** The commands of features by their group, in the order of `--help`. */
+/** The features' commands by group, in `--help` order. */
 export const featureCommands: Readonly<Record<CommandGroup, readonly AddCommands[]>> = {
   flags: [],
   releases: [addReleaseCommand, addRolloutsCommand, addGuardCommands, addExperimentCommand],

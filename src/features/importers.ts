@@ -4,7 +4,7 @@ import { translateGoff } from './goff/model/translate-goff.ts'
 import { translateLaunchDarkly } from './launchdarkly/model/translate-launchdarkly.ts'
 import { translateUnleash } from './unleash/model/translate-unleash.ts'
 
-/** The formats of other servers that imports accept. */
+/** The vendor formats that can be imported. */
 export const importers: Importers = {
   flagd: translateFlagd,
   goff: translateGoff,

@@ -6,7 +6,7 @@ import { signInPage } from './sign-in/page/index.ts'
 import { usagePage } from './usage/page/index.ts'
 import { webhooksPage } from './webhooks/page/index.ts'
 
-/** What features add to the page, in the order of their tabs and of their entries in the side bar. */
+/** What features add to the dashboard, in tab and sidebar order. */
 export const pageFeatures: readonly PageFeature[] = [
   approvalsPage,
   usagePage,

@@ -5,7 +5,7 @@ import type { Fields } from './senders.ts'
 import { calmAlerts, senderFields, senders } from './senders.ts'
 import { StateSearch } from './state-search.ts'
 
-/** A message of a monitoring system about an alert. */
+/** An alert notification from a monitoring system. */
 export interface AlertMessage {
   /** The state, such as `resolved`, if the message does not report a problem. Nothing must change then. */
   readonly calm?: string | undefined
@@ -17,7 +17,7 @@ export interface AlertMessage {
   readonly confirmUrl?: string | undefined
 }
 
-/** Levels of objects and lists in which the fields of known senders are. */
+/** The deepest nesting level at which known senders put their fields. */
 export const depthMax = 5
 /** Levels in which the title, and the state of another sender, can be. */
 const searchDepthMax = 4

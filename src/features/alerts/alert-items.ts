@@ -8,7 +8,7 @@ export interface Reported {
   isPlain?: boolean
 }
 
-/** The items of a list of alerts, which arrive one after the other. */
+/** Processes a list of alerts as its items stream in. */
 export class AlertItems {
   #position: string | undefined
   #current: Reported = {}

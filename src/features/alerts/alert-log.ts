@@ -10,7 +10,7 @@ interface Decision {
   readonly because?: string
 }
 
-/** Logs each alert of a scope with its decision. The lines name the key, and never contain its secret. */
+/** Logs each alert in a scope and the decision taken. Log lines name the key, but never contain its secret. */
 export function logAlerts(
   scope: App,
   logger: Pick<Logger, 'info' | 'warn'>,

@@ -9,8 +9,8 @@ export type { AlertMessage }
 const envelopes: readonly unknown[] = ['Message', 'payload']
 
 /**
- * Reads the message of any monitoring system, as JSON, as a form, or as text. JSON can have any size, because
- * Alertmanager sends all alerts of an outage in one message. Of other formats, only the first megabyte counts.
+ * Reads a JSON, form or plain text message from any monitoring system. JSON can be any size, because Alertmanager sends
+ * all alerts of an outage in one message. Other formats are only read up to the first megabyte.
  */
 export async function readAlert(body: AsyncIterable<Uint8Array> | Iterable<Uint8Array>): Promise<AlertMessage> {
   const facts = new AlertFacts()

@@ -15,8 +15,8 @@ const token = /[{}[\],:"]|[^\s{}[\],:"]+/g
 const endOfPlainText = /["\\]/g
 
 /**
- * Reads JSON in parts, and reports each text, number and boolean as a text with its path. Its memory does not depend on
- * the size of the document. It does not validate: for invalid JSON, it reports what looks like values.
+ * A streaming JSON scanner that reports each string, number and boolean as a string, along with its path. It uses
+ * constant memory. It does not validate, so for invalid JSON it reports whatever looks like a value.
  */
 export class JsonScanner {
   readonly #limits: ScanLimits

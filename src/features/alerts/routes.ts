@@ -20,8 +20,8 @@ const response = () =>
   })
 
 /**
- * Adds `POST /alerts/KEY`, for monitoring systems that can send neither headers nor chosen JSON. The secret of a key
- * with the role `alert` is part of the URL, and permits only the change of this key.
+ * Adds `POST /alerts/KEY`, for monitoring systems that cannot send custom headers or JSON. The URL contains the secret
+ * of a key with the `alert` role, which only permits the action configured for that key.
  */
 export function alertRoute(
   app: App,

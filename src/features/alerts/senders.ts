@@ -1,6 +1,6 @@
 import { ifCalm, isTestTitle, stateInTitle } from './calm-states.ts'
 
-/** The documented fields that decide for a known sender. None has data of the user's application. */
+/** The documented fields that determine a known sender's state. None contains data from the user's application. */
 export const senderFields = [
   ...['status', 'alerts', 'truncatedAlerts', 'groupLabels.alertname', 'commonLabels.alertname'],
   ...['action', 'installation.uuid', 'data.event', 'data.metric_alert', 'data.issue', 'data.error', 'data.comment'],
@@ -27,7 +27,7 @@ interface Sender {
   calmOf(fields: Fields, lists: Lists): string | undefined
 }
 
-/** Names of the alerts that Grafana fires if a query has no data or fails, and for the test of a contact point. */
+/** The alerts that Grafana fires when a query fails or has no data, or when someone tests a contact point. */
 export const calmAlerts: ReadonlySet<string | undefined> = new Set(['DatasourceNoData', 'DatasourceError', 'TestAlert'])
 const problemActions = /^(?:triggered|critical|warning|created|unresolved)$/
 const problemResources = ['data.event', 'data.metric_alert', 'data.issue', 'data.error'] as const

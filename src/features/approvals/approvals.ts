@@ -13,7 +13,7 @@ export interface Approvals {
   readonly proposals: Proposals
 }
 
-/** Reads protections and proposals, and adds the policy that changes of protected environments require approval. */
+/** Reads protections and proposals, and adds the policy that changes to protected environments need approval. */
 export function createApprovals(catalog: Catalog, grants: Pick<Grants, 'rightsOf'>, now: () => Now): Approvals {
   const { ruleset, policies, registers } = catalog
   const protections = createProtections(catalog.table)

@@ -40,7 +40,7 @@ interface ProtectOptions {
   readonly reason?: string
 }
 
-/** `protect`, which requires approval for the changes of an environment. */
+/** `protect`, which requires approval for changes to an environment. */
 export function addProtectCommand(program: Command, start: Start): void {
   const protect = program
     .command('protect')

@@ -6,7 +6,7 @@ import { proposalRoutes } from './proposal-routes.ts'
 import { proposeWrites } from './proposing.ts'
 import { protectionRoutes } from './protection-routes.ts'
 
-/** Requires the approval of other people for changes of protected environments. */
+/** Requires someone else's approval for changes to protected environments. */
 export function approvalsFeature({ catalog, now, logger, nodeId }: NodeServices, grants: Grants): Feature & Approvals {
   const approvals = createApprovals(catalog, grants, now)
   watchMerges(catalog, approvals.protections, logger, nodeId)

@@ -6,8 +6,8 @@ import { unapprovedChanges } from './unapproved-changes.ts'
 import { unseenMerges } from './unseen-merges.ts'
 
 /**
- * Reports and counts merges in protected environments without approval of the result, and changes by nodes that did not
- * know that an environment is protected or frozen.
+ * Reports and counts unapproved results in protected environments: merges that nobody reviewed, and changes from nodes
+ * that did not know about a protection or freeze.
  */
 export function watchMerges(
   catalog: Pick<Catalog, 'flags' | 'log' | 'onChange' | 'policies' | 'ruleset'>,

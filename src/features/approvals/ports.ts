@@ -55,7 +55,7 @@ export interface Proposals {
    */
   apply(id: string, options: WriteOptions): Promise<Decided>
   withdraw(id: string, options: WriteOptions): Promise<void>
-  /** Returns why a person cannot decide about a proposal, or undefined. */
+  /** Returns why a person may not approve or decline a proposal, or undefined if they may. */
   rejectionOf(proposal: Proposal, person: Person): string | undefined
   /** Returns the changes for approvers. See `ServedBefore`. */
   shownChanges(proposal: ProposalStatus): readonly ShownChange[]

@@ -33,7 +33,7 @@ export interface Proposal extends ProposalData {
   readonly size: number
 }
 
-/** What a person thinks of a proposal. */
+/** One person's review of a proposal. */
 export interface Opinion {
   readonly by: Pick<Actor, 'id' | 'name'>
   readonly agrees: boolean
@@ -80,7 +80,7 @@ export class ProposalRecords {
     return found && !isExpired(found.stamp, nowMs) ? found : undefined
   }
 
-  /** Returns the opinions about this proposal, not those about an earlier one with the same content. */
+  /** Returns this proposal's reviews, excluding those of an earlier proposal with the same content. */
   opinionsOf({ id, stamp }: Proposal): readonly Opinion[] {
     const all = [...(this.#opinions.get(id)?.values() ?? [])]
     return all.filter((opinion) => opinion.stamp > stamp).sort((a, b) => (a.stamp < b.stamp ? -1 : 1))

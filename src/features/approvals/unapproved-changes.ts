@@ -11,7 +11,7 @@ import { stampIn } from '../../evaluation/model/version-order.ts'
 import type { AppliedChange } from '../../evaluation/ruleset/ruleset.ts'
 import type { UnseenMerge } from './unseen-merges.ts'
 
-/** A flag that serves a change without approval. */
+/** A flag that is serving an unapproved change. */
 export interface UnapprovedChange extends UnseenMerge {
   /** The changed segment, if the change is not that of the flag. */
   readonly segment?: string
@@ -44,9 +44,9 @@ const arrivedMs = 10_000
 const searchedEntriesMax = 10
 
 /**
- * Returns the flags and segments that a separated node has changed in an environment that was already frozen or
- * protected. It did not know this, or that the environment uses the segment. Nodes cannot reject the change afterwards,
- * because they would diverge. Yields after each flag, because reading the definitions of thousands takes seconds.
+ * Finds the flags and segments that a partitioned node changed in an environment that was already frozen or protected.
+ * The node did not know about the restriction, or that the environment uses the segment. Rejecting such a change
+ * afterward would make nodes diverge. Yields after each flag, because reading thousands of definitions takes seconds.
  */
 export function* unapprovedChanges(
   deps: UnapprovedChangesDeps,

@@ -18,8 +18,8 @@ export interface UnseenMerge {
 }
 
 /**
- * Returns the flags that serve settings in a protected environment that no author or approver has seen as a whole:
- * separated nodes have changed different parts. Nodes cannot reject this, because they would diverge.
+ * Finds the flags whose settings in a protected environment no author or approver has seen as a whole, because
+ * partitioned nodes changed different parts. Rejecting such a merge would make nodes diverge.
  */
 export function unseenMerges(
   stored: Catalog['flags'],

@@ -28,8 +28,8 @@ export class ApprovalRequired extends FlagsError {
 }
 
 /**
- * Returns the number of people who must approve a change. A person can use an API key or CI job and then approve as
- * themselves, so changes of these need one more approval.
+ * Returns how many people must approve a change. Changes from API keys and CI jobs need one more, because the person
+ * behind them could approve their own change.
  */
 export function approvalsRequired(needed: readonly Protection[], author: Pick<Actor, 'id'>): number {
   const people = Math.max(0, ...needed.map(({ approvals }) => approvals))

@@ -73,8 +73,8 @@ const withMessage: onSendHookHandler = (_request, reply, payload, done) => {
 }
 
 /**
- * Adds `GET /openfeature/v0/manifest`, from which the OpenFeature CLI generates typed accessors. The value of the off
- * variation becomes the default. The key of a web page receives only flags for pages.
+ * Adds `GET /openfeature/v0/manifest`, from which the OpenFeature CLI generates typed accessors. The off variation's
+ * value becomes the default. A browser key only receives the flags available to browsers.
  */
 export function manifestRoute(app: App, { catalog, documents, logger, meter, translations }: ManifestDeps): void {
   const book = translations.in(manifest)

@@ -14,7 +14,7 @@ const listResponse = () => z.object({ algorithms: z.array(response) })
 
 export type AlgorithmList = z.infer<ReturnType<typeof listResponse>>
 
-/** Adds `/default-algorithms`, the hashes of new percentages. */
+/** Adds `/default-algorithms`, which sets the hash algorithm for new percentages. */
 export function defaultAlgorithmRoutes(app: App, settings: DefaultAlgorithms, ruleset: Ruleset): void {
   app.route({
     method: 'GET',

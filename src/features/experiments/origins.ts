@@ -16,8 +16,8 @@ import { storedOrigin } from './model/comparison.ts'
 type Log = Pick<ChangeLog, 'entriesOf'>
 
 /**
- * A rename writes all registers under a new key. The returned function finds the key and the writes from before in
- * the audit log, so that the evidence stays.
+ * A rename rewrites all registers under a new key. The returned function looks up the earlier key and writes in the
+ * audit log, so that the collected evidence survives.
  */
 export function originBeforeRenames(ruleset: Pick<Ruleset, 'lastWrites'>, log: Log): FindOrigin {
   const renames = new WeakMap<Flag, readonly Rename[]>()

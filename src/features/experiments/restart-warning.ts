@@ -4,7 +4,7 @@ import type { FlagDefinition } from '../../evaluation/model/model.ts'
 import type { Ruleset } from '../../evaluation/ruleset/ruleset.ts'
 import type { OutcomeTracker } from './model/outcome-tracker.ts'
 
-/** Warns of a change after which the subjects of an experiment no longer count. */
+/** Warns that a change discards the subjects that an experiment has counted so far. */
 export function restartWarning(ruleset: Ruleset, outcomes: OutcomeTracker): Warn<FlagDefinition> {
   return (after, permissions, before) => {
     if (!before?.experiment || !after.experiment) return []

@@ -1,6 +1,6 @@
 import { z } from 'zod'
 
-/** Answers about experiments and guards, only for the API document. */
+/** Response schemas for experiments and guards. Only used for the OpenAPI document. */
 
 export const warnings = z.array(z.string()).describe('Data that is missing, with the cause')
 const interval = { low: z.number(), high: z.number() }

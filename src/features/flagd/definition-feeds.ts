@@ -41,8 +41,8 @@ interface Feed {
 }
 
 /**
- * Sends definitions to providers when they connect, and after each change. gRPC copies a message for each stream, so
- * streams receive it one after another, with at most `flagdUnsentBytesMax` on the way.
+ * Sends definitions to providers on connect and after each change. gRPC copies a message for every stream, so streams
+ * take turns, with at most `flagdUnsentBytesMax` in flight.
  */
 export class DefinitionFeeds {
   readonly #feeds = new Map<string, Feed>()

@@ -21,10 +21,10 @@ import { flagdFormat, shortFlagdFormat } from './sdk-format.ts'
  */
 const strictProviders = /^grpc-(java|node-js|python)/
 
-/** Ends the `User-Agent` of the requests with which a node fills its own cache. They do not count as a provider. */
+/** The `User-Agent` suffix of the requests that warm a node's own cache. They do not count as a provider. */
 export const preparation = 'flags-preparation'
 
-/** Returns a function that sends the flags of one namespace and environment as a document of flagd. */
+/** Returns a function that sends the flags of one namespace and environment as a flagd document. */
 export function createFlagdExport({
   catalog,
   documents,

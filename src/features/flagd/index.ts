@@ -4,7 +4,7 @@ import { freePort } from '../../node/workers/evaluation-workers.ts'
 import { createFlagdExport } from './flagd-export.ts'
 import { flagdFormat } from './sdk-format.ts'
 
-/** Serves the providers of flagd, over HTTP and gRPC. */
+/** Serves flagd providers over HTTP and gRPC. */
 export function flagd({ catalog, config, logger }: NodeServices): Feature {
   async function listen(app: App): Promise<OtherServer | undefined> {
     if (config.flagdPort === null) return undefined

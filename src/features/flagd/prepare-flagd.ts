@@ -21,8 +21,8 @@ const changedMin = 100
 const userAgents = ['grpc-go', 'grpc-python']
 
 /**
- * Translates the flags to the format of flagd at the start and after large changes. Providers wait only 500 ms for all
- * flags, and the first translation of 10,000 flags takes longer. Returns a function that ends it.
+ * Warms the flagd translation cache at startup and after large changes. Providers only wait 500 ms for all flags, and
+ * translating 10,000 for the first time takes longer. Returns a function that stops it.
  */
 export function prepareFlagd(app: Pick<App, 'inject'>, { catalog, adminKey }: PrepareDeps): () => void {
   let timer: NodeJS.Timeout | undefined

@@ -16,7 +16,7 @@ export const flagdFormat: SdkFormat<ExportedFlagd> = {
     new Map(Object.entries(evaluators).map(([name, condition]) => [name, conditionText(condition)])),
 }
 
-/** The same for engines in which shorter conditions have the same result. */
+/** A more compact `flagdFormat`, for engines where shorter conditions give the same result. */
 export const shortFlagdFormat: SdkFormat<ExportedFlagd> = {
   ...flagdFormat,
   translate: (flag, scope, source) => exportFlagd(flag, scope, source, { hasStrictIn: true }),

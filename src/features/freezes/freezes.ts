@@ -18,7 +18,7 @@ export interface Freeze extends Origin {
 
 type Period = Pick<Freeze, 'from' | 'until'>
 
-/** Frozen environments as replicated registers, also periods that have ended or begin later. */
+/** Freezes as replicated registers, including past and future ones. */
 export type Freezes = RestrictionTable<Freeze, Period>
 
 /** Adds the policy that rejects changes of frozen environments. */

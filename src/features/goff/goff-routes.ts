@@ -4,8 +4,8 @@ import { collectorRoute } from './collector-route.ts'
 import { configurationRoute } from './configuration-route.ts'
 
 /**
- * Adds the API for the OpenFeature providers of GO Feature Flag that evaluate in the application, at its original
- * paths. One provider ignores a path prefix.
+ * Adds the API for GO Feature Flag's in-process OpenFeature providers. It keeps the original paths, because one
+ * provider ignores a path prefix.
  */
 export async function goffRoutes(
   app: App,

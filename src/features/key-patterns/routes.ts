@@ -23,7 +23,7 @@ const listResponse = () => z.object({ patterns: z.array(response) })
 
 export type PatternList = z.infer<ReturnType<typeof listResponse>>
 
-/** Adds `/key-patterns`, which the keys of new flags and segments match. */
+/** Adds `/key-patterns`, which sets the patterns that new flag and segment keys must match. */
 export function keyPatternRoutes(app: App, keyPatterns: KeyPatterns, ruleset: Ruleset): void {
   app.route({
     method: 'GET',

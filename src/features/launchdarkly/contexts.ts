@@ -2,8 +2,8 @@ import { isObject } from '../../base/is-object.ts'
 import type { EvaluationContext } from '../../evaluation/model/model.ts'
 
 /**
- * Converts a context of LaunchDarkly's SDKs. The kind `user` becomes the subject with its attributes. Every other kind
- * becomes an object, so a condition can test `organization.plan`. Also accepts a user of older SDKs, without a kind.
+ * Converts a LaunchDarkly context. The `user` kind becomes the subject and its attributes. Every other kind becomes an
+ * object, so a condition can test `organization.plan`. Also accepts the user objects of older SDKs, which have no kind.
  */
 export function contextOf(sent: Readonly<Record<string, unknown>>): EvaluationContext {
   const { kind, ...rest } = sent

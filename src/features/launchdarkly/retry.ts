@@ -12,9 +12,9 @@ const replicationMs = 60_000
 const unknownKeysMax = 1_000
 
 /**
- * LaunchDarkly's SDKs stop until their process restarts after the status 401, 403 or 404, and retry after 503. So a
- * node returns 503 for a key that may not have replicated yet: in the first minute of its use, and while
- * the node is isolated.
+ * After a 401, 403 or 404, LaunchDarkly's SDKs give up until their process restarts, but they retry a 503. So a node
+ * returns 503 for a key that may not have replicated yet: during its first minute of use, and while the node is
+ * isolated.
  */
 export function makeSdksRetry(app: App, node: Pick<NodeView, 'isStale'>): void {
   /** Unknown keys -> first use in monotonic milliseconds. */

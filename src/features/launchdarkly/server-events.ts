@@ -7,9 +7,9 @@ let lastVersion = 0
 const versions = new WeakMap<object, number>()
 
 /**
- * Returns the `version` of all flags and segments in a translation: the number of translations so far. SDKs ignore a
- * change unless its version is higher than theirs, and the SDK for Java reads only 31 bits. A new connection replaces
- * everything regardless of versions.
+ * Returns the `version` for all flags and segments in a translation, which is the number of translations so far. SDKs
+ * ignore a change unless its version is higher than theirs, and the Java SDK only reads 31 bits. A new connection
+ * replaces everything regardless of versions.
  */
 export function versionOf(translation: Translation<ServerFlag>): number {
   const version = versions.get(translation) ?? ++lastVersion

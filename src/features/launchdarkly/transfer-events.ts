@@ -8,7 +8,7 @@ import { type Change, inOrder, versionOf } from './server-events.ts'
 /** An event of the newer protocol (FDv2), with its data as JSON. */
 export type TransferEvent = readonly [name: string, json: string]
 
-/** Returns the events for an SDK with the state `basis`: that nothing is new, or all flags and segments. */
+/** Returns the events for an SDK at state `basis`: either "up to date", or all flags and segments. */
 export function* transferEvents(all: Translation<ServerFlag>, basis: string | undefined): Generator<TransferEvent> {
   const items = { updated: all.items, removed: new Map() }
   const segments = { updated: all.segments, removed: new Map() }
@@ -73,9 +73,9 @@ const frameSince = sharedFrames<ServerFlag>({
 const elsewhere = 'elsewhere '
 
 /**
- * Returns the next events of a stream. `basis` is the state in which the SDK has connected. It then has flags from
- * another connection, possibly of a node with higher versions. It would ignore single changes, so the first change
- * replaces everything.
+ * Returns a stream's next events. `basis` is the state that the SDK connected with. Its flags then come from another
+ * connection, possibly to a node with higher versions, so it could ignore incremental updates. The first change
+ * therefore replaces everything.
  */
 export async function transferUpdate(
   all: Translation<ServerFlag>,

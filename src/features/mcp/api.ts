@@ -13,7 +13,7 @@ export interface AgentRequest {
   readonly ifMatch?: string
 }
 
-/** The API of a node with the key of the agent's user, so that roles, limits and the audit log apply. */
+/** Calls a node's API with the key of the agent's user, so that roles, limits and the audit log apply. */
 export interface AgentApi {
   /** URL of the node, for links to its page. */
   readonly url: string

@@ -1,7 +1,7 @@
 import { shellWord } from '../../base/text/shell-word.ts'
 import type { AgentRequest } from './api.ts'
 
-/** Returns the command that changes a flag like the request, for the terminal of the user. */
+/** Returns the CLI command that is equivalent to the request, for the user to run. */
 export function changeCommand(flag: string, { query = {}, body }: AgentRequest): string {
   const patch = body as Readonly<Record<string, unknown>>
   const isSwitch = Object.keys(patch).join() === 'enabled' && typeof patch.enabled === 'boolean'
@@ -12,7 +12,7 @@ export function changeCommand(flag: string, { query = {}, body }: AgentRequest):
   return commandText(words, query)
 }
 
-/** Returns a command with its options, shellWord for a POSIX shell. */
+/** Returns a command with its options, quoted for a POSIX shell. */
 export function commandText(words: readonly string[], options: Readonly<Record<string, string | undefined>>): string {
   const given = Object.entries(options).flatMap(([name, value = '']) => {
     if (value === '') return []

@@ -31,14 +31,14 @@ export interface PlannedWrite {
 const shownCharactersMax = 4_000
 const question = 'confirm'
 
-/** Signs planned writes, so that the node that receives the answer can be another one than the node that asked. */
+/** Signs planned writes, so that a different node than the one that asked can accept the confirmation. */
 export interface PlannedWrites {
   sign(planned: PlannedWrite, context: ServerContext): Promise<string>
   /** Throws for a text that no node of the mesh has signed for this caller in the last ten minutes. */
   verify(state: string, context: ServerContext): Promise<PlannedWrite>
 }
 
-/** The first key signs, all verify. `caller` is the only one who can use the signed texts. */
+/** The first key signs, and any of them verifies. Only `caller` can use the signed writes. */
 export function createPlannedWrites(keys: readonly Uint8Array[], caller: string): PlannedWrites {
   const codecs = keys.map((key) => createRequestStateCodec<PlannedWrite>({ key, bind: () => caller }))
   return {
@@ -109,7 +109,7 @@ async function affected({ flag, request }: PlannedWrite, api: AgentApi): Promise
   return `Affected: clients evaluated the flag ${evaluations} times in the last 7 days${names}.`
 }
 
-/** False if a client repeats the request without the answer of the user. Servers then ask again. */
+/** False if a client retries the request without the user's answer. The server then asks again. */
 export function isAnswered(responses: Record<string, unknown> | undefined): boolean {
   return inputResponse(responses, question).kind !== 'missing'
 }

@@ -33,7 +33,7 @@ export function sessionOf(caller: Caller | null): Session | undefined {
   return caller?.session as Session | undefined
 }
 
-/** A person in the uses of keys, which tell all nodes who has signed in. */
+/** A person's entry among the key usage records, which tell all nodes who has signed in. */
 export interface PersonUse {
   readonly id: string
   readonly name: string
@@ -41,7 +41,7 @@ export interface PersonUse {
   readonly grant: string
 }
 
-/** Returns the person of a use, or undefined for the use of a key. */
+/** Returns the person in a usage record, or undefined if the record is for an API key. */
 export function personIn(use: string): PersonUse | undefined {
   const [id = '', grant, ...name] = use.split(' ')
   return id.startsWith(personPrefix) && grant !== undefined ? { id, grant, name: name.join(' ') } : undefined

@@ -10,7 +10,7 @@ export interface Discovery {
 
 export const issuerTimeoutMs = 10_000
 
-/** Reads the published configuration of an issuer. Accepts its name with and without the final slash. */
+/** Fetches an issuer's discovery document. Accepts its URL with or without a trailing slash. */
 export async function discover(client: typeof Client, discovery: Discovery): Promise<Client.Configuration> {
   const { issuer, clientId, metadata, authentication } = discovery
   const read = (url: string) =>

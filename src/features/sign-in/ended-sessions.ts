@@ -4,9 +4,8 @@ import type { Catalog } from '../../catalog/ports.ts'
 import type { WriteOptions } from '../../catalog/writes/write-options.ts'
 
 /**
- * Ended sessions of people. Each has a register without a value. All nodes keep such a tombstone for 30 days, which is
- * longer than a session can last, independent of the size of the audit log. Version 0.3.0 and earlier ended sessions
- * only with an entry in the audit log.
+ * Revoked sessions, each stored as a tombstone. Nodes keep tombstones for 30 days regardless of the audit log's size,
+ * which is longer than any session lasts. Versions up to 0.3.0 only recorded revocations in the audit log.
  */
 export interface EndedSessions {
   /** `who` is the name or id of a person, or the id of one session. */

@@ -8,7 +8,7 @@ import type { WriteOptions } from '../../catalog/writes/write-options.ts'
 import type { Caller, GrantedRights } from '../../http/access/authenticator.ts'
 import { isSameIssuer } from './same-issuer.ts'
 
-/** Gives a role to everyone whose claim has a value. The identity provider states the claims of a user. */
+/** Grants a role to everyone whose claim, as reported by the identity provider, has a given value. */
 export interface NewGrant extends Confinement {
   /** A path, such as `groups` or `realm_access.roles`. */
   readonly claim: string
@@ -41,8 +41,8 @@ export interface Grants {
   /** Throws NOT_FOUND. */
   remove(id: string, options: WriteOptions): Promise<void>
   /**
-   * Returns one matching value per grant, which is all that `rightsOf` needs. Sessions contain it, and people can be in
-   * hundreds of groups.
+   * Returns one matching value per grant, which is all that `rightsOf` needs. This keeps sessions small for people who
+   * are in hundreds of groups.
    */
   claimsIn(valuesOf: (claim: string) => readonly string[], issuer?: string): Claims
   /** Returns undefined if no grant matches the claims. `without` is the id of a grant to leave out. */

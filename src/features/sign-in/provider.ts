@@ -42,7 +42,7 @@ export interface Expected {
   readonly state: string
 }
 
-/** People prove who they are at least this often. Nodes remember for as long which sessions were ended. */
+/** People must reauthenticate at least this often. Nodes remember revoked sessions for just as long. */
 export const provenSecondsMax = 30 * 86_400
 
 type Tokens = Client.TokenEndpointResponse & Client.TokenEndpointResponseHelpers

@@ -60,8 +60,8 @@ const pending = () =>
 const errorResponses = { 404: 'People cannot sign in at this node' } as const
 
 /**
- * Adds `/sign-in`, with which people get a session from the identity provider of the operator. The client holds all
- * state, so each request can go to another node.
+ * Adds `/sign-in`, where people get a session through the configured identity provider. The client holds all state, so
+ * each request can go to a different node.
  */
 export function signInRoutes(
   app: App,

@@ -1,6 +1,6 @@
 /**
- * True for two texts that name the same issuer of tokens. People add or omit its final slash, which Auth0 and Authentik
- * have and others have not.
+ * Compares issuer URLs, ignoring a trailing slash. Auth0 and Authentik have one and others do not, so people often get
+ * it wrong.
  */
 export function isSameIssuer(a: string | undefined, b: string | undefined): boolean {
   if (a === b) return true

@@ -32,7 +32,7 @@ export interface Sessions {
   tokenOf(session: Session): string
 }
 
-/** Milliseconds by which the clocks of nodes and of the provider may differ. */
+/** The tolerated clock skew between the nodes and the provider, in milliseconds. */
 export const clockDifferenceMs = 60_000
 const prefix = 'flags_session_'
 

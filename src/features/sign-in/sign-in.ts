@@ -74,8 +74,8 @@ const withoutProviderMs = 12 * hourMs
 const signInMs = 10 * 60_000
 
 /**
- * Signs people in at an identity provider. Stores nothing: the client holds all state in encrypted texts, so a person
- * can begin at one node and finish at another.
+ * Signs people in through an identity provider. The client holds all state in encrypted form, so a sign-in can start on
+ * one node and finish on another.
  */
 export class SignIn {
   readonly #deps: SignInDeps

@@ -57,8 +57,8 @@ function eventId(): number {
 }
 
 /**
- * Returns the frame for a stream that has last received the features of this state. Splits long content into several
- * events, because the SDKs for Python and Ruby cannot switch to polling.
+ * Returns the next frame for a stream at this state. Splits long content into several events, because the Python and
+ * Ruby SDKs cannot fall back to polling.
  */
 export const frameSince = sharedFrames<ServerFeature>({
   *all(all, isFirst) {

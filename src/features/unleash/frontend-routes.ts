@@ -18,7 +18,7 @@ export function readEnvironmentAsField(request: FastifyRequest, _reply: FastifyR
   done()
 }
 
-/** Adds the routes for Unleash's SDKs for browsers and apps, for which the node evaluates the flags. */
+/** Adds the routes for Unleash's browser and mobile SDKs, for which the node evaluates the flags. */
 export function unleashFrontendRoutes(app: App, deps: ClientServices): void {
   const { anonymous, catalog, meter } = deps
   addClientRoutes(app, unleashAppRoutes, deps)

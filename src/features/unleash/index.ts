@@ -3,5 +3,5 @@ import { edgeRoutes } from './edge-routes.ts'
 import { unleashFormat } from './sdk-format.ts'
 import { unleashRoutes } from './unleash-routes.ts'
 
-/** Serves the SDKs of Unleash, and Unleash Edge. */
+/** Serves Unleash's SDKs and Unleash Edge. */
 export const unleash: Feature = { sdkFormat: unleashFormat, sdkRoutes: unleashRoutes, routes: edgeRoutes }

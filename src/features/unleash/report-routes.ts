@@ -45,7 +45,7 @@ const toggles = z.custom<Readonly<Record<string, Counts>>>(
 /** An SDK sends no bucket when it only registers or reports its own metrics, which are ignored. */
 const metricsBody = z.looseObject({ bucket: z.looseObject({ toggles }).nullish() })
 
-/** Adds the routes for reports of Unleash's SDKs: registrations, and evaluation counts, which count as usage. */
+/** Adds the routes where Unleash's SDKs register and report evaluation counts, which count as usage. */
 export function unleashReportRoutes(app: App, { access, catalog, meter, onReport }: UnleashReportDeps): void {
   const config = { access, client: 'Unleash SDK', reports: true, undocumented: 'for the SDKs of Unleash' } as const
   const accepted = (reply: FastifyReply) => {

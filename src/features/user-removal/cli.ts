@@ -68,7 +68,7 @@ function checkRemoved(user: User, left: readonly Place[]): void {
     throw new CommandError(`${printable(user.id)} is not completely removed.`)
 }
 
-/** Searches the export and the proposals, so that keys that only read can do it. */
+/** Searches the export and the proposals, so that a read-only key is enough. */
 async function placesOf({ api, namespace }: Session, user: User): Promise<readonly Place[]> {
   const { flags, segments } = (await api.request({ method: 'GET', path: '/export', query: { namespace } })) as {
     readonly flags: readonly FlagDefinition[]

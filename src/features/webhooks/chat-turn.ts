@@ -4,8 +4,8 @@ import { isUrgent } from './chat.ts'
 const separateMax = 5
 
 /**
- * Selects the events for the next message of a chat, from those that are due. Slack accepts one message a second, so
- * emergencies come first, and a backlog becomes one message.
+ * Picks the due events for a chat's next message. Slack accepts one message per second, so emergencies go first and a
+ * backlog is combined into one message.
  */
 export function chatTurn<Waiting extends { readonly body: string }>(due: readonly Waiting[]): readonly Waiting[] {
   const urgent = due.filter(({ body }) => isUrgent(body))

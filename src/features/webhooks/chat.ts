@@ -44,8 +44,8 @@ const verbs: Readonly<Record<string, string>> = { updated: 'changed', rolledBack
 const screens: Readonly<Record<string, string>> = { flag: 'flags', segment: 'segments', proposal: 'proposals' }
 
 /**
- * Returns the body of an event in a format. `pageUrl` is the address of the web page, for a link. In a chat, texts of
- * users cannot begin a line or contain markup, such as a link or `<!channel>`.
+ * Formats an event's body. `pageUrl` is the dashboard's address, for links. In chat formats, user input cannot start a
+ * line or inject markup such as a link or `<!channel>`.
  */
 export function bodyFor(format: WebhookFormat, body: string, pageUrl: string | null): string {
   if (format === 'event') return body

@@ -64,7 +64,7 @@ export interface DeliveryMarksDeps {
 }
 
 /**
- * Shares the state of webhooks between nodes, so that one node at a time takes care of each, and another one after a
+ * Shares delivery state between nodes, so that one node at a time handles each webhook and another takes over after a
  * crash.
  */
 export class DeliveryMarks {

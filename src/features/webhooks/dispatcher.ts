@@ -215,7 +215,10 @@ interface Undelivered {
   readonly deliveries: Deliveries
 }
 
-/** Offers all changes that no node has delivered. All nodes may have stopped before this process began. */
+/**
+ * Queues all changes that no node has delivered, since the whole cluster may have been down before this process
+ * started.
+ */
 export async function offerUndelivered({ hooks, log, deliveries }: Undelivered, startedMs: number): Promise<void> {
   if (hooks.list().length === 0) return
   // Not the entries, because those of 1,000 imported flags take 19 MB of memory.

@@ -88,9 +88,7 @@ export interface Unsigned {
   readonly pageUrl: string | null
 }
 
-/**
- * Signs a message according to Standard Webhooks 1.0: HMAC-SHA256 of id, time and body. A chat gets a text.
- */
+/** Signs a message per Standard Webhooks 1.0: HMAC-SHA256 of ID, time and body. Chats get a readable message. */
 export function signedMessage({ hook, secret }: StoredWebhook, unsigned: Unsigned, nowMs: number): Message {
   const { entryId, pageUrl } = unsigned
   const body = bodyFor(hook.format, unsigned.body, pageUrl)

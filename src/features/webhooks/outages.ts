@@ -11,7 +11,7 @@ interface Outage {
   readonly isUnreachable: boolean
 }
 
-/** Webhooks whose receivers fail. Only one message at a time tries an unavailable receiver. */
+/** Tracks webhooks whose receivers are failing. Only one message at a time probes an unavailable receiver. */
 export class Outages {
   readonly #outages = new Map<string, Outage>()
 

@@ -18,10 +18,9 @@ export interface ReceiverResponse {
 }
 
 /**
- * Sends a message, and resolves with the response; rejects after a timeout. Follows no redirects. Unless private
- * networks are allowed, it connects only to public addresses, because an administrator of webhooks could otherwise
- * reach the network of the node. It checks the same address that it connects to, unless a proxy resolves the name
- * again.
+ * Sends a message and resolves with the response, or rejects on timeout. Never follows redirects. Unless private
+ * networks are allowed, it only connects to public addresses, so that webhook administrators cannot reach the node's
+ * network (SSRF). It connects to the very address that it checked, unless a proxy resolves the name again.
  */
 export async function post(
   { url, headers, body }: Message,

@@ -11,8 +11,8 @@ export function defaultFormatOf(url: string): WebhookFormat {
 }
 
 /**
- * Returns the format of a webhook that was stored without one. Earlier releases send cards to the host of Logic Apps,
- * which workflows of Teams have left.
+ * Returns the format of a webhook that was stored without one. Earlier releases send cards to the Logic Apps host,
+ * which Teams workflows no longer use.
  */
 export function earlierFormatOf(url: string): WebhookFormat {
   return new URL(url).hostname.endsWith('.logic.azure.com') ? 'teams' : defaultFormatOf(url)

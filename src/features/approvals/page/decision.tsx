@@ -27,7 +27,7 @@ interface DecisionProps {
   readonly onEmergency: (reason: string) => void
 }
 
-/** Shows the opinions about a proposal, and the actions that the user can take. */
+/** Shows a proposal's reviews, and the actions available to the user. */
 export function Decision({ proposal, isLate, refusal, onSend, onEmergency }: DecisionProps) {
   const { state, required, opinions, mayDecide, author } = proposal
   const [isEmergency, setEmergency] = useState(false)

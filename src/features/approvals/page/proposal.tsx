@@ -34,7 +34,7 @@ import { titleOf } from './proposals.tsx'
 import { StateBadge } from './state-badge.tsx'
 import { proposalTexts as t } from './texts.ts'
 
-/** Shows a proposed change, its effect and the opinions about it. A closed one is in the audit log. */
+/** Shows a proposed change, its effect and its reviews. Closed proposals come from the audit log. */
 export function ProposalScreen() {
   const { id = '' } = useRoute().params
   const moveOn = useMoveOn()

@@ -14,7 +14,7 @@ import { proposals } from './state.ts'
 import { StateBadge } from './state-badge.tsx'
 import { proposalTexts as t } from './texts.ts'
 
-/** Lists the changes that wait for approval, first those that the user can decide. */
+/** Lists pending proposals, starting with those that the user can review. */
 export function ProposalsScreen() {
   const all = proposals.value
   const me = self.value?.id

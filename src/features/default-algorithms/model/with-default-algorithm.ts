@@ -19,8 +19,8 @@ export const defaultAlgorithms = ['flags', 'launchdarkly', 'unleash', 'flagd', '
 export type DefaultAlgorithm = (typeof defaultAlgorithms)[number]
 
 /**
- * Returns the flag with an algorithm in each percentage that names none. In an environment where `stored` already has
- * percentages, it is theirs, so that users keep their variation. Otherwise it is `algorithm`.
+ * Fills in the algorithm for each percentage that names none. Where `stored` already has percentages in an environment,
+ * their algorithm is reused so that users keep their variation. Otherwise `algorithm` applies.
  */
 export function withDefaultAlgorithm(
   flag: FlagDefinition,

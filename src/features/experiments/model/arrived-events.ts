@@ -10,8 +10,8 @@ const hourMs = 3_600_000
 const namesMax = 500
 
 /**
- * The names of the events that arrive at any node, to find comparisons whose event no program sends. A run publishes
- * its names in one register.
+ * The event names received by any node, used to find comparisons whose event no application sends. Each process
+ * publishes its names in one register.
  */
 export class ArrivedEvents implements CounterSource {
   #run: RunId

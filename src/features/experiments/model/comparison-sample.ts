@@ -48,7 +48,7 @@ interface EarlyEvent {
   readonly at: number
 }
 
-/** The data of all nodes about one comparison, and the log that this node publishes. Times are seconds since 1970. */
+/** All nodes' data for one comparison, and the log that this node publishes. Times are epoch seconds. */
 export class ComparisonSample {
   readonly comparison: Compared
   /** See `Comparison`. A change of the schedule moves it, and keeps the sample. */

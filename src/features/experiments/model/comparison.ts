@@ -76,7 +76,7 @@ export function guardedIn(
   return { ...comparison('guards', { ...flag, key }, epoch, all, sha256), endsMs }
 }
 
-/** The users of the present step of a release. All environments that serve the same rollout share it. */
+/** The users in a release's current step. All environments that serve the same rollout share it. */
 export interface StepComparison extends Comparison {
   readonly steps: WaitingSteps
   /** The environment that defines the rollout. */
@@ -85,7 +85,7 @@ export interface StepComparison extends Comparison {
   readonly startMs: number
 }
 
-/** Returns the comparison of the present step, or undefined unless a further one waits. */
+/** Returns the current step's comparison, or undefined if no further step is waiting. */
 export function stepIn(
   flag: Flag,
   environment: string,
@@ -107,7 +107,7 @@ function endMsOf({ weights, schedule = [] }: Rollout): number | undefined {
   return last ? parseInstant(last.at) : 0
 }
 
-/** A comparison that has ended takes no data, and counts for no limit. */
+/** An ended comparison accepts no more data, and does not count toward any limit. */
 export function hasEnded({ endsMs }: Pick<Comparison, 'endsMs'>, nowMs: number): boolean {
   return endsMs !== undefined && endsMs <= nowMs
 }
@@ -115,7 +115,7 @@ export function hasEnded({ endsMs }: Pick<Comparison, 'endsMs'>, nowMs: number):
 /** Time that the last data of a comparison needs to reach a node, and that node to act in its turn. */
 const lateEvidenceMs = 60_000
 
-/** Returns the wall clock until which guards act on the data of a comparison. */
+/** Returns the wall clock time until which guards act on a comparison's data. */
 export function judgedUntilMs({ endsMs = Number.POSITIVE_INFINITY }: Comparison): number {
   return endsMs + lateEvidenceMs
 }

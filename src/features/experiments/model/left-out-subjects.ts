@@ -21,7 +21,9 @@ const minuteMs = 60_000
 /** The number of subjects, and the wall clock of the last one. */
 type Count = readonly [subjects: number, lastMs: number]
 
-/** Counts the subjects that comparisons leave out at any node. A run publishes its counts in one register. */
+/**
+ * Counts the subjects that comparisons exclude, across all nodes. Each process publishes its counts in one register.
+ */
 export class LeftOutSubjects implements CounterSource {
   #run: RunId
   /** Both maps are keyed by comparison and cause. */

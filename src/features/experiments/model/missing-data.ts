@@ -40,8 +40,8 @@ interface Evaluated {
 }
 
 /**
- * Returns which of these flags are compared without data: users without events, or evaluations without users. Yields,
- * so that callers can yield to the event loop.
+ * Finds the flags whose comparisons lack data: users without events, or evaluations without users. Yields regularly, so
+ * that callers can avoid blocking the event loop.
  */
 export function* findMissingData(
   compared: readonly ComparedFlag[],

@@ -6,7 +6,7 @@ import type { LeftOutCause } from './left-out-subjects.ts'
 import type { Stratum } from './stratum.ts'
 import { levelOf, type SubjectKey } from './subject-hash.ts'
 
-/** The data of a comparison so far. */
+/** The data that a comparison has received so far. */
 export interface Received {
   readonly kind: Comparison['kind']
   /** Undefined beyond the limit of the mesh, which then does not count. */

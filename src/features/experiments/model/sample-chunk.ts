@@ -86,7 +86,7 @@ export function encodeChunk({ stratum, levels, entries }: Chunk): Uint8Array {
   return bytes
 }
 
-/** Writes into a chunk whose header has this length. */
+/** Writes the levels into a chunk whose header has this length. */
 export function writeLevels(bytes: Uint8Array, header: number, levels: readonly number[]): void {
   bytes.set(levels, header - levels.length)
 }

@@ -31,7 +31,7 @@ export interface Buckets {
 export const allBuckets: Buckets = { from: 0, to: bucketsCount }
 const partsOfRamp = 10
 
-/** The number of strata whose hash function is unknown: those of bandits and of 0.1.0. */
+/** The bucketing ID for strata with an unknown hash function: those from bandits and from 0.1.0. */
 export const anyBucketing = 0
 
 /** The stratum of bandits, which change the weights continuously. Contains no ranges. */

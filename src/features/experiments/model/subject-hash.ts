@@ -1,6 +1,6 @@
 /**
- * 10 hex digits that identify a subject in one comparison. They reveal nothing without the subject's id and the
- * comparison's. Of 10^8 subjects, a sample of 10,000 contains two with the same digits in one of three comparisons.
+ * 10 hex digits that identify a subject within one comparison. They reveal nothing without both IDs. With 10^8
+ * subjects, a sample of 10,000 has a collision in one out of three comparisons.
  */
 export type SubjectHash = string
 

@@ -37,7 +37,7 @@ interface EventFieldProps {
   readonly onChange: (name: string) => void
 }
 
-/** A text field for the name of an event. Suggests those that arrive, and those that other flags measure. */
+/** An event name field. Suggests events that have been received, and those that other flags measure. */
 export function EventField({
   label = experimentTexts.event,
   value,

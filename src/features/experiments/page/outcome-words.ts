@@ -41,7 +41,7 @@ export function differenceText(event: Pick<OutcomeEvent, 'kind'>, value: number)
   return signedText(event, value) + (event.kind === 'conversion' ? ` ${t.points}` : '')
 }
 
-/** Returns 1 for a certain improvement over the control, -1 for the opposite, and 0 without enough evidence. */
+/** Returns 1 if significantly better than the control, -1 if significantly worse, and 0 without enough evidence. */
 export function certainty({ better }: Pick<OutcomeEvent, 'better'>, difference: Interval | undefined): -1 | 0 | 1 {
   if (!difference || (difference.low <= 0 && difference.high >= 0)) return 0
   return difference.low > 0 === (better === 'up') ? 1 : -1
@@ -54,7 +54,7 @@ export interface Winner {
   readonly difference: Interval & { readonly estimate: number }
 }
 
-/** Returns the variation that is certainly better than the control, or the control if all others are worse. */
+/** Returns the variation that is significantly better than the control, or the control if all others are worse. */
 export function winnerOf(event: OutcomeEvent, control: string): Winner | undefined {
   const held = event.variations.find(({ variation }) => variation === control)
   const others = event.variations.filter(({ variation }) => variation !== control)

@@ -4,7 +4,7 @@ import { flagdMessageBytesMax } from '../../../base/limits.ts'
 import type { Json } from '../../../evaluation/model/model.ts'
 import type { ExportedFlagd } from './export-flagd.ts'
 
-/** Characters that fit into a message, with a reserve for UTF-8. */
+/** How many characters fit in a message, leaving headroom for UTF-8. */
 export const messageTextMax = 0.8 * flagdMessageBytesMax
 
 /** Some providers insert references by a regular expression, in which these characters have a meaning. */
@@ -13,11 +13,11 @@ const special = /[\\$]/
 type Flags = ReadonlyMap<string, ExportedFlagd>
 
 /**
- * Decides which conditions flags refer to by `$ref`, and which they contain. With references, the provider for Python
- * reads all flags three times instead of twice. So there are none unless they save a third of the text, or the flags
- * would exceed the limit of a message. Yields after each flag.
+ * Decides which conditions to inline and which to share through `$ref`. References make the Python provider read all
+ * flags three times instead of twice, so they are only used if they save a third of the text or the flags would exceed
+ * the message limit. Yields after each flag.
  *
- * The provider for Python does not compare flags with the schema of flagd. For it, flags share their whole targeting.
+ * The Python provider does not validate flags against flagd's schema, so for it flags can share their whole targeting.
  */
 export function* shareConditions(items: Flags, isPython: boolean): Generator<undefined, Flags> {
   const own = isPython ? yield* eachFlag(items, withoutMergedLists) : items

@@ -26,7 +26,7 @@ export interface DriverHistograms {
   readonly recent: RecordableHistogram
 }
 
-/** Maps reasons of failures (status or error code) to their number. The last message of a thread. */
+/** Failure counts by status or error code. A thread sends this as its last message. */
 export type Causes = ReadonlyMap<string, number>
 
 /** Microseconds, up to one minute. */

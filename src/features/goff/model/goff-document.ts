@@ -43,7 +43,7 @@ const flag = z.object({
   metadata: vendorMetadata.optional(),
 })
 
-/** The file of GO Feature Flag: a map of flags by their keys. */
+/** A GO Feature Flag file, which maps keys to flags. */
 export const goffDocument = z.record(z.string(), flag)
 
 export type GoffFlag = z.infer<typeof flag>

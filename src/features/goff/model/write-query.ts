@@ -4,8 +4,8 @@ import { conditionOfQuery } from './goff-query.ts'
 import { QueryError } from './goff-tokens.ts'
 
 /**
- * Returns the query from which `conditionOfQuery` creates this condition, or undefined if there is none. The comparison
- * with the result makes each translation exact.
+ * Returns the query that `conditionOfQuery` parses into this condition, or undefined if there is none. The round trip
+ * is checked, so the translation is always exact.
  */
 export function writeQuery(condition: Condition): string | undefined {
   const query = write(condition)

@@ -136,7 +136,7 @@ export interface LdFlag {
   readonly settings: ReadonlyMap<string, { readonly configuration: LdConfiguration; readonly at: string }>
 }
 
-/** All formats in the same form. The name of the only environment of a server SDK is ''. */
+/** The normalized form of all input formats. A server SDK's payload has a single environment, named ''. */
 export interface LdProject {
   readonly environments: readonly string[]
   readonly flags: ReadonlyMap<string, LdFlag>

@@ -64,7 +64,7 @@ export async function chosenEnvironment(session: Session): Promise<string> {
   )
 }
 
-/** Warns of each event that no program has reported in the environment. */
+/** Warns about each event that no application has reported in the environment. */
 export async function warnOfEvents(session: Session, environment: string, events: readonly string[]) {
   const { namespace, warn } = session
   const arrived = await readOptional<EventsResponse>(session, 'the reported events', '/guards/events', {

@@ -8,7 +8,7 @@ interface Outcomes {
   readonly x: number
 }
 
-/** What a guard has seen of one variation. */
+/** What a guard has observed for one variation. */
 export interface GuardFinding {
   readonly event: string
   readonly variation: string

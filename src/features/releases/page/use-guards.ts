@@ -8,7 +8,7 @@ import { findingName, guardState } from '../model/guard-findings.ts'
 import { waitingText } from '../model/release-text.ts'
 import type { GuardedRollout } from '../schemas.ts'
 
-/** Updates with the clock of the page, and after changes of flags. */
+/** Refreshes on the dashboard's clock tick, and whenever flags change. */
 export const useGuards: UseGuards = (environment) => {
   const version = useMemo(() => ({}), [now.value, flags.value])
   const query = { namespace: namespace.value, environment }

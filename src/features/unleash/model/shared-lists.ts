@@ -9,7 +9,7 @@ const listsPerSegment = 256
 
 type Values = NonNullable<UnleashConstraint['values']>
 
-/** A segment of Unleash with one constraint. */
+/** An Unleash segment with one constraint. */
 export interface SharedList {
   readonly id: number
   readonly text: string
@@ -19,7 +19,7 @@ const numbersOfKeys = new WeakMap<readonly string[], ReadonlyMap<string, number>
 /** By the values and the rest of the segment, so that flags share one text. Null for a short list. */
 const texts = new WeakMap<Values, Map<string, string> | null>()
 
-/** Turns the long lists of our segments into segments of Unleash, which a document contains once for all features. */
+/** Turns our segments' long lists into Unleash segments, so that a document contains each only once. */
 export class SharedLists {
   /** The JSON of the segments that strategies use, by id. */
   readonly used = new Map<string, string>()
@@ -68,7 +68,7 @@ function textOf(id: number, name: string, constraint: UnleashConstraint): string
   return known.getOrInsertComputed(JSON.stringify([id, name, comparison]), text)
 }
 
-/** Gives each segment a number of its own. It is equal on all nodes, and rarely changes with other segments. */
+/** Gives each segment a unique number that is the same on all nodes, and rarely changes when other segments do. */
 function numbersOf(keys: readonly string[]): ReadonlyMap<string, number> {
   return numbersOfKeys.getOrInsertComputed(keys, () => {
     const numbers = new Map<string, number>()

@@ -5,7 +5,7 @@ export interface Variant {
   readonly payload?: { type: string; value: string } | undefined
 }
 
-/** The result in a client of Unleash: off, on, or on with a variant. */
+/** What an Unleash SDK returns: off, on, or on with a variant. */
 export type VariantResult = { readonly enabled: false } | { readonly enabled: true; readonly variant?: Variant }
 
 /**

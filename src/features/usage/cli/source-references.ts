@@ -16,8 +16,8 @@ const fileBytesMax = 2_000_000
 const word = /[\w-]+/g
 
 /**
- * Returns for each key the lines in a folder that contain it as a whole word. Skips hidden folders, packages of others,
- * and files that are not text. Throws CommandError if the folder cannot be read.
+ * Finds the lines under a folder that contain each key as a whole word. Skips hidden folders, third-party packages and
+ * binary files. Throws CommandError if the folder cannot be read.
  */
 export function findInSource(folder: string, keys: readonly string[]): ReadonlyMap<string, readonly SourceReference[]> {
   const found = new Map<string, SourceReference[]>(keys.map((key) => [key, []]))

@@ -21,7 +21,7 @@ export interface AllUsageQuery {
   readonly wants: (cell: Cell) => boolean
 }
 
-/** Hours are available separately for 6 days. */
+/** Hourly counts are available for 6 days. */
 export const hoursMax = 144
 
 /** Evaluations of a flag in all requested environments. */
@@ -38,7 +38,7 @@ export interface FlagTotals {
   readonly productionVariations: Set<string>
   /** Evaluations by hour, oldest first. */
   readonly hours: number[]
-  /** Client families and keys that evaluated the flag. See `clientsOf`. */
+  /** Client families and keys that evaluated the flag. See `parseClients`. */
   readonly clients: Set<string>
 }
 

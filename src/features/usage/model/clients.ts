@@ -1,6 +1,6 @@
 import { servicePrefix } from '../../../counters/evaluations/cells.ts'
 
-/** The senders of evaluations, sorted by name. */
+/** The clients that have evaluated a flag, sorted by name. */
 export interface Clients {
   /** Families by their `User-Agent`, such as `python-requests`. */
   readonly clients: readonly string[]

@@ -43,8 +43,8 @@ export interface FlagUsage extends Clients {
 }
 
 /**
- * Returns the evaluations of a flag in the whole mesh. Periods that overlap the requested time count completely:
- * minutes of the last hour, hours of the last 6 days, and days before.
+ * Returns a flag's evaluations across the mesh. A period that overlaps the requested range counts in full. Periods are
+ * minutes for the last hour, hours for the last 6 days, and days before that.
  */
 export function* flagUsage(usage: Usage, now: Now, query: FlagUsageQuery): Generator<undefined, FlagUsage> {
   const { namespace, flag, fromMs, toMs, by, environments } = query

@@ -8,7 +8,7 @@ export interface User {
   readonly attributes?: readonly string[] | undefined
 }
 
-/** A place that names a user. */
+/** A place that mentions a user. */
 export interface Place {
   readonly kind: 'flag' | 'segment' | 'proposal'
   readonly namespace: string

@@ -2,7 +2,7 @@ import { lnGamma } from './special-functions.ts'
 
 /** Weight of the prior in subjects. Detects losses of about 10% in samples of several thousand. */
 const defaultConcentration = 1_000
-/** Values of p up to this one are a mismatch. */
+/** A p-value at or below this counts as a sample ratio mismatch. */
 export const mismatchAlpha = 0.001
 
 /**
