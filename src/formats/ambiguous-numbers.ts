@@ -20,7 +20,7 @@ export interface AmbiguousNumber {
 
 type Properties = Record<string, unknown>
 
-/** Returns the values that are numbers in one reading of a document, and texts in the other. */
+/** Returns the values that are numbers in one parse of a document and strings in the other. */
 export function compareReadings(asNumbers: unknown, asTexts: unknown): AmbiguousNumber[] {
   const others = flagsIn(asTexts)
   return flagsIn(asNumbers).flatMap((flag, index) => {

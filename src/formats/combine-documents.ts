@@ -6,7 +6,7 @@ import { flagdForm } from './json-logic/flagd-forms.ts'
 /** What only segments have: a definition that stands alone is one by it. */
 const segmentProperties = ['if', 'included', 'excluded']
 
-/** True for resources of Kubernetes that contain other documents. */
+/** True for Kubernetes resources that contain other documents. */
 export function isCollection(document: unknown): boolean {
   if (!isObject(document)) return false
   return (document.kind === 'ConfigMap' && isObject(document.data)) || isList(document)
@@ -16,7 +16,7 @@ function isList({ kind, items }: Record<string, unknown>): boolean {
   return typeof kind === 'string' && kind.endsWith('List') && Array.isArray(items)
 }
 
-/** Returns the documents in ConfigMaps and lists of Kubernetes, and other documents unchanged. */
+/** Unwraps Kubernetes ConfigMaps and lists. Other documents pass through unchanged. */
 export function unwrapResources(document: unknown, read: (text: string) => unknown[]): unknown[] {
   if (!isObject(document) || !isCollection(document)) return [document]
   const { data, items } = document
@@ -27,8 +27,8 @@ export function unwrapResources(document: unknown, read: (text: string) => unkno
 }
 
 /**
- * Separates the resources of Kubernetes that have no flags, such as a Deployment. Returns a warning for each. Keeps one
- * that looks like a misspelled FeatureFlag, because its flags would be missing.
+ * Filters out Kubernetes resources without flags, such as a Deployment, with a warning for each. Keeps any that looks
+ * like a misspelled FeatureFlag, because its flags would otherwise go missing.
  */
 export function withoutOtherResources(all: readonly unknown[]): { documents: unknown[]; warnings: string[] } {
   const isOther = (one: unknown): one is Record<string, unknown> =>
@@ -45,7 +45,7 @@ export function withoutOtherResources(all: readonly unknown[]): { documents: unk
   return { documents: all.filter((one) => !isOther(one)), warnings }
 }
 
-/** One document out of several of one format. Throws an Error if they cannot be one. */
+/** Merges several documents of the same format. Throws if they cannot be merged. */
 export function combineDocuments(documents: readonly unknown[]): unknown {
   const present = documents.filter((document) => document !== null && document !== undefined)
   if (present.length < 2) return present[0]
@@ -86,7 +86,7 @@ function joined(maps: readonly unknown[]): Record<string, unknown> {
   return Object.fromEntries(all)
 }
 
-/** Flags and segments of a document, of a list of flags, or of a definition that stands alone. */
+/** Extracts the flags and segments from a document, a list of flags or a single definition. */
 function definitionsIn(document: unknown): { readonly flags: unknown[]; readonly segments: unknown[] } {
   if (Array.isArray(document)) return { flags: document, segments: [] }
   const { flags = [], segments = [], key } = document as Record<string, unknown>
@@ -95,7 +95,7 @@ function definitionsIn(document: unknown): { readonly flags: unknown[]; readonly
   return isSegment ? { flags: [], segments: [document] } : { flags: [document], segments: [] }
 }
 
-/** Returns a document for a list of flags, or for a definition that stands alone. Others are unchanged. */
+/** Wraps a list of flags or a single definition in a document. Anything else is returned unchanged. */
 export function wholeDocument(document: unknown): unknown {
   const isList = Array.isArray(document) && document.length > 0 && document.every(isObject)
   return isList || (isObject(document) && 'key' in document) ? definitionsIn(document) : document

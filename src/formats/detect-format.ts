@@ -45,8 +45,8 @@ function isGoffFlag(value: unknown): boolean {
 }
 
 /**
- * Removes entries of a file of GO Feature Flag that only define an anchor for later flags. They have no properties of a
- * flag, and YAML aliases refer to them (`anchored`).
+ * Removes the entries of a GO Feature Flag file that only define a YAML anchor. They have no flag properties, and
+ * aliases refer to them (`anchored`).
  */
 export function withoutAnchors(document: unknown, anchored: ReadonlySet<string>): unknown {
   if (!isObject(document) || anchored.size === 0) return document

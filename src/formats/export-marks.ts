@@ -3,8 +3,8 @@ const flagsEndMark = '# End of the flags'
 const endMark = '# End of the export'
 
 /**
- * Adds a first and a last line to an export in YAML, and one after its flags. Without them, a file that a full disk or
- * an interrupted copy cut between two flags would be a valid document.
+ * Adds marker lines to a YAML export: at the start, after the flags and at the end. Without them, a file truncated
+ * between two flags by a full disk or an interrupted copy would still be valid.
  */
 export function withMarks(yaml: string): string {
   return `${startMark}\n${yaml.replace(/^segments:/m, `${flagsEndMark}\n$&`)}${endMark}\n`
@@ -24,7 +24,7 @@ export function lacksSegments(text: string): boolean {
   return text.includes(startMark) && countWithoutSegments(linesOf(text)) > 0
 }
 
-/** The warning for such an export. */
+/** The warning for an export that ends before its segments. */
 export const lacksSegmentsWarning = `the export ends before its segments: if that is intended, add the line "${endMark}"`
 
 /** The error for such an export if the import would delete segments. */

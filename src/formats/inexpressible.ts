@@ -1,6 +1,6 @@
 import type { Rollout } from '../evaluation/model/model.ts'
 
-/** Explains why a flag has no equivalent in the format of another server. */
+/** Explains why a flag cannot be expressed in a vendor's format. */
 export class Inexpressible extends Error {}
 
 /** Returns the attribute that identifies subjects. Throws Inexpressible for several, which only Flags supports. */

@@ -10,13 +10,13 @@ interface LeftOut<Result> {
   readonly skipped: readonly InputIssue[]
   /** The keys of the items that were left out. */
   readonly keys: readonly string[]
-  /** Where a path in what was read stands in the document as it was sent. */
+  /** Maps a path in the parsed result to its path in the submitted document. */
   readonly pathOf: (path: string) => string
 }
 
 /**
- * Reads a document without the flags that have the wrong shape. `read` throws FlagsError with the path of each issue.
- * Issues in the rest of the document are thrown. `isMap`: the document itself is the map of the flags.
+ * Reads a document, skipping malformed flags. `read` must throw FlagsError with the path of each issue. Issues outside
+ * of flags are rethrown. `isMap` is true if the document itself is the map of flags.
  */
 export function withoutMalformed<Result>(
   body: unknown,
@@ -55,7 +55,7 @@ function keyAt(body: unknown, steps: Steps = []): string[] {
   return typeof key === 'string' ? [key] : []
 }
 
-/** The names and places in a path as `joinPath` writes it. */
+/** Splits a path from `joinPath` into property names and list indexes. */
 export function stepsOf(path: string): Steps {
   const steps: (string | number)[] = []
   for (let rest = path; ; ) {

@@ -2,8 +2,8 @@ import { z } from 'zod'
 import { isObject } from '../base/is-object.ts'
 
 /**
- * Metadata of another server, which never changes an evaluation. Like OpenFeature, we support only texts, numbers and
- * booleans, so other values become JSON text, and empty ones are left out.
+ * A vendor's metadata, which never affects evaluation. Like OpenFeature, we only support strings, numbers and booleans,
+ * so other values become JSON strings and empty ones are dropped.
  */
 export const vendorMetadata = z.unknown().transform((metadata) => {
   const entries = Object.entries(isObject(metadata) ? metadata : {}).filter(([, value]) => value !== null)
@@ -12,5 +12,5 @@ export const vendorMetadata = z.unknown().transform((metadata) => {
   ) as Readonly<Record<string, string | number | boolean>>
 })
 
-/** A text that a person or another language has written as a number or boolean. */
+/** A string that may have been written as a number or boolean. */
 export const vendorText = z.union([z.string(), z.number(), z.boolean()]).transform(String)

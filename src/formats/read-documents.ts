@@ -4,7 +4,7 @@ import { unwrapResources } from './combine-documents.ts'
 import { withoutAnchors } from './detect-format.ts'
 import { findCut } from './export-marks.ts'
 
-/** Parses the documents in a YAML text, including those in resources of Kubernetes. Throws an Error. */
+/** Parses all documents in a YAML string, including those nested in Kubernetes resources. Throws if it is invalid. */
 export function readDocuments(text: string, options: { readonly keepsZeros?: boolean } = {}): unknown[] {
   const read = (part: string) => {
     const cut = findCut(part)

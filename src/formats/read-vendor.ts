@@ -26,7 +26,7 @@ export interface TranslatedDocument {
   readonly warnings?: readonly Warning[]
 }
 
-/** Translates documents of other servers, by the name of their format. */
+/** The translators for vendor documents, by format name. */
 export type Importers = { readonly [Name in DocumentFormat]?: (body: unknown) => TranslatedDocument }
 
 /** A description of the expected structure, and the mapping of paths to the original document. */

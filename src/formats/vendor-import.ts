@@ -12,7 +12,7 @@ import { rejectIssues, type Translated, type TranslatedDocument } from './read-v
 /** Formats of other servers that the import accepts. */
 export type VendorFormat = Exclude<DocumentFormat, 'flags'>
 
-/** A vendor document in the format of Flags. */
+/** A vendor document converted to our format. */
 export interface ImportedDocument {
   readonly document: { readonly flags: readonly unknown[]; readonly segments: readonly unknown[] }
   readonly coverage: FileCoverage
