@@ -4,7 +4,7 @@ import type { App } from './types.ts'
 const warningHeader = 'flags-warning'
 const separator = '; '
 
-/** Adds warnings to the header `Flags-Warning`, after the earlier ones. Skips undefined and repeated ones. */
+/** Appends warnings to the `Flags-Warning` header, skipping undefined values and duplicates. */
 export function addWarning(reply: FastifyReply, ...warnings: readonly (string | undefined)[]): void {
   for (const warning of warnings) {
     if (warning === undefined) continue
@@ -16,12 +16,12 @@ export function addWarning(reply: FastifyReply, ...warnings: readonly (string | 
   }
 }
 
-/** Returns the value of the header `Flags-Warning` for up to two warnings in ASCII, or undefined without one. */
+/** Joins up to two ASCII warnings into a `Flags-Warning` value. Returns undefined if there are none. */
 export function joinWarnings(first: string | undefined, second: string | undefined): string | undefined {
   return first === undefined || second === undefined ? (first ?? second) : `${first}${separator}${second}`
 }
 
-/** Runs a hook before the responses of all later routes that can write. Evaluations do not pay for it. */
+/** Runs a hook before responding on all write routes that are registered later. Evaluations do not pay for it. */
 export function warnAfterWrites(app: App, warn: onSendHookHandler): void {
   app.addHook('onRoute', (route) => {
     if (route.method !== 'GET' && route.config?.access?.role !== 'evaluate')

@@ -13,12 +13,12 @@ const namedMax = 5
 
 const usedFeatures = new WeakMap<FastifyRequest, readonly LeveledFeature[]>()
 
-/** Notes that a write relies on a feature. Its response then names the members without it. */
+/** Records that a write relies on a feature, so that its response can name the members that lack it. */
 export function noteFeature(request: FastifyRequest, ...features: readonly LeveledFeature[]): void {
   usedFeatures.set(request, [...(usedFeatures.get(request) ?? []), ...features])
 }
 
-/** Warns after successful writes that members of earlier releases ignore. Covers all later routes. */
+/** Warns if members on older releases will ignore a successful write. Covers all routes that are registered later. */
 export function warnOfEarlierMembers(app: App, node: Mesh): void {
   const warn: onSendHookHandler = (request, reply, payload, done) => {
     if (reply.statusCode < 300)
@@ -35,7 +35,7 @@ export function earlierMembersWarning(node: Mesh, feature: LeveledFeature): stri
   return earlier.length === 0 ? undefined : sentenceOf(earlier, [effect])
 }
 
-/** Returns a hint for each level of earlier members, with everything that they lack. */
+/** Returns one hint per feature level among older members, listing everything that they lack. */
 export function earlierMembersHints(node: Mesh): readonly string[] {
   return [...Map.groupBy(otherNodes(node), ({ featureLevel }) => featureLevel)].flatMap(([own, members]) => {
     const missing = Object.values(leveledFeatures).filter(({ level }) => (own ?? level) < level)

@@ -17,8 +17,8 @@ export type NodeHeaders = {
 }
 
 /**
- * Returns the headers that list other nodes for clients that lose this one. They contain only URLs of live members, so
- * keys with the role evaluate may see them. Chooses a random part of a long list to distribute the clients.
+ * Builds the headers that tell clients which nodes to fail over to. They only contain URLs of live members, so keys
+ * with the evaluate role may see them. A long list is sampled at random to spread the clients.
  */
 export function neighbours({ id, members }: Pick<NodeView, 'id' | 'members'>): () => NodeHeaders {
   const living = remembered(() => {
@@ -57,8 +57,8 @@ function someOf(urls: readonly string[]): readonly string[] {
 }
 
 /**
- * Returns a function that checks whether a node of this mesh, alive or not, has served a page. Compares origins. All
- * loopback names are equal, because people on one machine use any of them.
+ * Returns a test for whether a page's origin is a node of this mesh, alive or not. All loopback names count as equal,
+ * because people use them interchangeably.
  */
 export function isFromMesh({ members }: Pick<NodeView, 'members'>): (origin: string) => boolean {
   const plain = (url: string) => url.replace(/\/\/(localhost|\[::1\])(?=:|$)/, '//127.0.0.1')

@@ -5,8 +5,8 @@ import type { NodeView } from './ports.ts'
 const replicatingMs = 2_000
 
 /**
- * Returns the header `Flags-Peers`, from which clients learn whether another node can have a newer version than this
- * one: `missing` if a peer is unreachable or has other flags, and otherwise `agree`. A node without peers sends none.
+ * Returns the `Flags-Peers` header, which tells clients whether another node could have a newer version. It is
+ * `missing` if a peer is unreachable or has different flags, and `agree` otherwise. A node without peers omits it.
  */
 export function peerAgreement(node: Pick<NodeView, 'id' | 'members' | 'notReady'>): Record<string, string> {
   const peers = otherNodes(node)

@@ -12,7 +12,7 @@ export function scopeHeader(headers: IncomingHttpHeaders, name: keyof Scope): st
   return typeof value === 'string' ? value : undefined
 }
 
-/** Returns a parameter that is allowed once. Throws MALFORMED if it is repeated. */
+/** Reads a query parameter that may only appear once. Throws MALFORMED if it is repeated. */
 export function single(query: Query, name: string): string | undefined {
   const value = query[name]
   if (value === undefined || typeof value === 'string') return value

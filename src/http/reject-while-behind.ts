@@ -28,8 +28,8 @@ interface BehindDeps {
 }
 
 /**
- * Returns 503 for the requests that `Readiness` leaves to other nodes. Covers all later routes, and runs before the check
- * of the key, which can be newer too.
+ * Responds with 503 to requests that `Readiness` leaves to other nodes. Covers all routes that are registered later.
+ * Runs before authentication, because this node may not have the key yet either.
  */
 export function rejectWhileBehind(app: App, deps: BehindDeps): void {
   const { node } = deps

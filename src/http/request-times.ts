@@ -23,7 +23,7 @@ export interface RequestTimes {
   addHot(requests: number, seconds: number): void
 }
 
-/** The label of a request is the route pattern, so that clients cannot create series. */
+/** Labels requests by route pattern, so that clients cannot create new time series. */
 export function createRequestTimes(registry: Registry): RequestTimes {
   const histogram = new ResponseHistogram(registry)
   const addHot = sumHotRequests(registry)

@@ -23,7 +23,7 @@ export const timeWithZone = z
   .transform(withOffsetColon)
   .pipe(z.iso.datetime({ offset: true }))
 
-/** A time in RFC 3339, converted to milliseconds since 1970. In a URL, an unencoded `+` has become a space. */
+/** An RFC 3339 time, converted to epoch milliseconds. An unencoded `+` in a URL arrives as a space. */
 export const instant = z
   .string()
   .meta({ format: 'date-time' })
@@ -46,7 +46,7 @@ export const subject = z.union([z.string(), z.number().transform(String)], 'must
 /** An evaluation context as JSON. Its size is checked by `checkContext`. */
 export const context = z.looseObject({ targetingKey: subject.optional() })
 
-/** Path parameters with a key. Any text is valid; an invalid key is not found. */
+/** Path parameters with a key. Any string is accepted, and an invalid key is simply not found. */
 export const keyParams = z.object({ key: z.string() })
 
 /** Returns the rest of a path as a key, with the length limit of a path parameter. Throws MALFORMED. */
@@ -107,7 +107,7 @@ export const scopeFields = { namespace, environment }
 /** Query parameters of a read that depends on the environment. */
 export const scopeQuery = z.strictObject(scopeFields)
 
-/** Query parameters of an evaluation by GET. Only for the API document, because `contextFromQuery` parses them. */
+/** Query parameters of a GET evaluation. Only used for the OpenAPI document, since `contextFromQuery` parses them. */
 export const contextQuery = z
   .object({ ...scopeFields, user_id: subject.optional(), default: z.string().optional() })
   .partial()
@@ -119,7 +119,7 @@ export const privately = trueOrFalse.describe(
 
 export const explainFlag = trueOrFalse.describe('Include the evaluation steps')
 
-/** A name or value in one line. Blanks at its ends come from a paste. */
+/** A single-line name or value. Surrounding whitespace usually comes from pasting. */
 export const line = z
   .string()
   .regex(/^\P{Cc}+$/u, 'must be text without control characters')

@@ -44,12 +44,11 @@ import type { App } from './types.ts'
 /** A Fastify plugin. */
 export type Routes = (app: App, services: RouteServices) => void | Promise<void>
 
-/** Sends the flags of one namespace and environment in the format of another server. */
+/** Sends the flags of one namespace and environment in a vendor's format. */
 export type SendExport = (request: FastifyRequest, reply: FastifyReply) => Promise<FastifyReply>
 
 /**
- * What a feature adds to the HTTP API. Routes are added with the first request for one of them, except for
- * `browserRoutes`.
+ * What a feature adds to the HTTP API. Except for `browserRoutes`, routes are registered when one is first requested.
  */
 export interface HttpFeature {
   /** Routes for people and their tools. They have security headers for browsers. */

@@ -66,7 +66,7 @@ const noObserver: OutcomeObserver = {
 
 const { version } = manifest
 
-/** What the routes of a node share, except for the list of the routes. */
+/** The dependencies that all routes share, except for the route list itself. */
 export interface SharedDeps extends Omit<RouteServices, 'routes'> {
   readonly relayedStreams: RelayedStreams
   /** Ends the open streams and stops following the catalog. */

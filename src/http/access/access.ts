@@ -37,17 +37,17 @@ export interface Access {
 }
 
 export const open: Access = { role: 'open', shows: 'nothing', namespace: 'none', environment: 'none' }
-/** For requests about the key itself. */
+/** For requests about the caller's own key. */
 export const identifying: Access = { role: 'evaluate', shows: 'values', namespace: 'none', environment: 'none' }
 export const evaluating: Access = { role: 'evaluate', shows: 'values', namespace: 'default', environment: 'default' }
 export const evaluatingOfrep: Access = { role: 'evaluate', shows: 'values', namespace: 'header', environment: 'header' }
-/** For SDKs in browsers that send no header. */
+/** For browser SDKs that cannot send a header. */
 export const evaluatingByKeyId: Access = { ...evaluatingOfrep, takesKeyId: true }
-/** For clients that evaluate. */
+/** For clients that evaluate locally. */
 export const readingRules: Access = { ...evaluating, shows: 'rules' }
-/** For code generators. Web pages have keys of their own, which select the flags that their visitors may see. */
+/** For code generators. A browser key only selects the flags that visitors may see. */
 export const readingManifest: Access = { ...evaluatingOfrep, shows: 'rules' }
-/** For clients of Unleash that evaluate. Their format has no hashes, so the rules contain user ids. */
+/** For Unleash SDKs that evaluate locally. Their format does not support hashes, so the rules contain user IDs. */
 export const readingUnleash: Access = { ...evaluatingOfrep, shows: 'definitions' }
 export const streaming: Access = { ...evaluating, shows: 'changes', takesToken: true }
 export const streamingOfrep: Access = { ...evaluatingOfrep, shows: 'changes', takesToken: true }

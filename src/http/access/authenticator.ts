@@ -39,8 +39,8 @@ export interface Identity {
 }
 
 /**
- * Accepts secrets that are no API keys. The node caches each identity until it expires, or until
- * `catalog.keys.notifyChange` is called.
+ * Verifies secrets other than API keys. The node caches each identity until it expires or `catalog.keys.notifyChange`
+ * is called.
  */
 export interface Authenticator {
   /** Returns undefined for secrets of another kind. Throws UNAUTHENTICATED if the secret has expired. */

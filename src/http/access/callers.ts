@@ -57,10 +57,9 @@ export interface CallersDeps extends CredentialsDeps {
 }
 
 /**
- * Verifies the admin key from the settings and the replicated keys. Hashes a secret once and caches it by its text
- * until any key changes, because hashing costs more than an evaluation. The Map lookup is not constant in time, but it
- * compares bytes only with an entry of the same hash. That hash is seeded per process, so response times reveal nothing
- * about a guess.
+ * Verifies the configured admin key and the replicated keys. Hashing costs more than an evaluation, so each secret is
+ * hashed once and cached until any key changes. The Map lookup is not constant-time, but it only compares bytes with
+ * entries that have the same hash. That hash is seeded per process, so timing reveals nothing about a guess.
  */
 export function createCallers(deps: CallersDeps): Callers {
   const { adminKey, keys, authenticator, logins } = deps

@@ -18,7 +18,7 @@ export interface Credential {
   readonly window: RateWindow
 }
 
-/** Returns the requests per minute for keys without a limit of their own, by role. 0 means no limit. */
+/** Returns a role's default requests per minute, for keys without their own limit. 0 means unlimited. */
 export type RateLimitOf = (role: Role) => number
 
 export interface CredentialsDeps {

@@ -106,7 +106,7 @@ function ignoringKeys(access: Access, keys: KnownKeys): onRequestHookHandler {
 
 const views = new WeakMap<KeyHolder, Permissions>()
 
-/** Returns the view of a key, which all of its requests share. An open node shows everything. */
+/** Returns the caller's permissions, which all requests with that key share. An open node allows everything. */
 export function getPermissions(holder: KeyHolder | null): Permissions {
   if (holder === null) return unrestricted
   let permissions = views.get(holder)
@@ -197,7 +197,7 @@ export function recall(
   return sees(credential.caller, shows) ? credential : undefined
 }
 
-/** Returns the id of a browser key from the URL, for routes with `takesKeyId`. */
+/** Reads a browser key's ID from the URL, on routes with `takesKeyId`. */
 export function keyIdOf({ params, query }: Pick<FastifyRequest, 'params' | 'query'>): string | undefined {
   const id = (params as { readonly id?: string }).id ?? (query as { readonly auth?: unknown }).auth
   return typeof id === 'string' ? id : undefined

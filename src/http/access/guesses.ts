@@ -14,7 +14,7 @@ interface Client {
   readonly ip: string
 }
 
-/** Counts wrong secrets by address. Reads an address only after a failure, because determining it is slow. */
+/** Counts failed authentications per address. Resolving an address is slow, so that only happens after a failure. */
 export class Guesses {
   // A service that keeps sending a revoked key must not lock out the admin at the same address.
   readonly #rejected = new BoundedCache<string, true>(rejectedSecretsMax)

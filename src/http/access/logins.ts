@@ -2,7 +2,9 @@ import { createHash } from 'node:crypto'
 import type { HttpSettings } from '../transport/limits.ts'
 import { createSeals } from './seals.ts'
 
-/** A login on the web page with an API key. Its token replaces the key for a day, so the browser need not store it. */
+/**
+ * A dashboard login with an API key. Its token stands in for the key for a day, so the browser never stores the key.
+ */
 export interface Login {
   readonly keyId: string
   /** Wall clock. */
@@ -17,7 +19,7 @@ export interface Logins {
 
 const prefix = 'flags_login_'
 
-/** A changed admin key ends all logins. */
+/** Changing the admin key invalidates all logins. */
 export function createLogins(adminKey: string, { meshKeyring = [] }: Pick<HttpSettings, 'meshKeyring'>): Logins {
   const context = `login ${createHash('sha256').update(adminKey).digest('hex')}`
   const seals = createSeals({ meshKeyring, adminKey, context })

@@ -5,8 +5,8 @@ import { FlagsError } from '../../base/errors.ts'
 const windowMs = 60_000
 
 /**
- * Counts the requests per minute of one key or address. The window is fixed and starts with the first request: it needs
- * two numbers, where a sliding one needs a list. Up to twice the limit can pass around the end of a window.
+ * Counts requests per minute for one key or address. It uses a fixed window that starts with the first request, which
+ * takes two numbers where a sliding window takes a list. Up to twice the limit can pass around a window boundary.
  */
 export class RateWindow {
   /** Wall clock. 0 means never. */
@@ -53,7 +53,7 @@ export function isQuiet({ limit, window }: { readonly limit: number; readonly wi
   return limit === 0 || (limit >= quietLimitMin && window.used(nowMs) < limit / 2)
 }
 
-/** Counts a request of a key and sets the `RateLimit-*` headers. Throws RATE_LIMITED. */
+/** Counts a request against its key's limit and sets the `RateLimit-*` headers. Throws RATE_LIMITED. */
 export function countRequest(window: RateWindow, limit: number, nowMs: number, reply: FastifyReply): void {
   const used = window.use(nowMs)
   if (limit >= quietLimitMin && used <= limit / 2) return
@@ -70,7 +70,7 @@ export function countRequest(window: RateWindow, limit: number, nowMs: number, r
   }
 }
 
-/** Rate windows by name. Beyond `max` names, it discards those without a recent use. */
+/** Rate windows by name. Above `max` names, those not used recently are evicted. */
 export class RateWindows {
   readonly #windows: BoundedCache<string, RateWindow>
 

@@ -15,8 +15,8 @@ interface ScopeSources {
 }
 
 /**
- * Returns the namespace and environment that a request means. Throws MALFORMED for a repeated or empty value: an empty
- * one means that the client has an unset variable.
+ * Returns the requested namespace and environment. Throws MALFORMED if a value is repeated or empty, since an empty one
+ * points to an unset variable in the client.
  */
 export function scopeOf(query: Query, { headers = {}, key = {} }: ScopeSources = {}): Scope {
   const part = (name: keyof Scope, allowed: readonly string[] | undefined) => {
@@ -29,12 +29,14 @@ export function scopeOf(query: Query, { headers = {}, key = {} }: ScopeSources =
   return { namespace: part('namespace', key.namespaces), environment: part('environment', key.environments) }
 }
 
-/** Returns the namespace or environment of a request that names none. `allowed` has those of its key. */
+/**
+ * Returns the namespace or environment to use when a request names none. `allowed` lists those that its key permits.
+ */
 export function impliedName(allowed: readonly string[] | undefined): string {
   return allowed?.length === 1 ? (allowed[0] as string) : 'default'
 }
 
-/** Returns the scope of a request to a route that also reads the headers. */
+/** Returns a request's scope, on routes that also accept it in headers. */
 export function scopeOfRequest({ query, headers }: FastifyRequest): Scope {
   return scopeOf(query as Query, { headers })
 }
@@ -55,8 +57,8 @@ export function confine(
 }
 
 /**
- * Adds missing parameters as `confine` does, but rejects nothing. A node without an admin key accepts every request.
- * Programs then get the same values as on nodes that check keys.
+ * Fills in missing parameters like `confine`, but never rejects. A node without an admin key accepts every request, and
+ * this gives applications the same values there as on nodes that check keys.
  */
 export function implyScope(request: FastifyRequest, access: Access, key: Confinement): void {
   const query = request.query as Record<string, Query[string]>

@@ -11,8 +11,8 @@ export interface SharedSecrets {
 }
 
 /**
- * Returns one key per mesh key, for one purpose. Without a mesh key, this takes 50 ms, because people can choose the
- * admin key.
+ * Derives a purpose-specific key from each mesh key. Without a mesh key it takes 50 ms, because the admin key may be a
+ * weak one that someone chose.
  */
 export function deriveKeys({ meshKeyring, adminKey }: SharedSecrets, purpose: string): readonly Buffer[] {
   const keys = meshKeyring.length > 0 ? meshKeyring : [null]
@@ -23,7 +23,7 @@ export function deriveKeys({ meshKeyring, adminKey }: SharedSecrets, purpose: st
 /** What a sealed text is for. A text for one purpose cannot be used for another. */
 type Purpose = 'login' | 'session' | 'renewal' | 'state' | 'device'
 
-/** Encrypted texts that every node of the mesh can open, so that no node stores sessions. */
+/** Encrypts strings so that any node in the mesh can decrypt them, which is why no node has to store sessions. */
 export interface Seals {
   seal(purpose: Purpose, value: object): string
   /** Returns undefined if no node of this mesh has sealed the text for this purpose. */

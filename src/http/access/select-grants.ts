@@ -12,9 +12,8 @@ import type { Caller, GrantedRights } from './authenticator.ts'
 import { impliedName } from './scope.ts'
 
 /**
- * Returns a caller with several grants as one request sees it: with the scope of those grants that have the required
- * role. The rest of the API then treats it like an API key. If no grant allows the request, the caller stays as it is,
- * and the usual checks reject it.
+ * Narrows a caller with several grants to those that have the required role, so that the rest of the API can treat it
+ * like an API key. If no grant allows the request, the caller is returned unchanged and the usual checks reject it.
  */
 export function selectGrants(request: FastifyRequest, access: Access, caller: Caller): Caller {
   const { grants } = caller

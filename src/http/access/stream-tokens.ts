@@ -33,7 +33,7 @@ export function readStreamToken(text: string): StreamToken | undefined {
   return keyId && hour && signature ? { keyId, hour: Number(hour), signature } : undefined
 }
 
-/** Returns the wall clock at which a token expires. */
+/** Returns a token's expiry as wall clock time. */
 export function endMsOf({ hour }: Pick<StreamToken, 'hour'>): number {
   return (hour + 1) * hourMs
 }

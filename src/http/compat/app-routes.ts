@@ -18,14 +18,14 @@ import { revalidated } from '../server/cache-control.ts'
 import { matchesIfNoneMatch } from '../server/etag.ts'
 import { takeText } from '../transport/body-buffers.ts'
 
-/** The format in which the SDKs of another server receive evaluated flags. */
+/** The format in which a vendor's SDKs receive evaluated flags. */
 export interface EvaluatedDocument extends BulkFormat {
   /** The flags that the client may receive. */
   readonly ruleset: Ruleset
   readonly envelope: Envelope
 }
 
-/** A route at which another server's SDK for browsers or apps fetches all flags, evaluated for its user. */
+/** A route from which a vendor's browser or mobile SDK fetches all flags, evaluated for its user. */
 export interface AppRoute extends Omit<ClientRoute, 'handle'> {
   readonly config: ClientRoute['config'] & { readonly client: ClientKind }
   /** Throws MALFORMED. */

@@ -18,10 +18,7 @@ export interface FollowedTranslation<Item> {
   update(translation: Translation<Item>, sent: string): Promise<Update>
 }
 
-/**
- * Opens an event stream that sends the flags of a scope in the format of another server, and then each change. See
- * `followState`.
- */
+/** Opens an event stream that sends a scope's flags in a vendor's format, and then each change. See `followState`. */
 export function followTranslation<Item>(
   request: FastifyRequest,
   reply: FastifyReply,
@@ -33,16 +30,16 @@ export function followTranslation<Item>(
   return followState(request, reply, async (sent) => update(await cache.of(scope), sent), deps)
 }
 
-/** The current state, and the frame that brings a client to it. null if the client has it already. */
+/** The current state and the frame that brings a client up to date, or null if it already is. */
 export interface Update {
   readonly state: string
   readonly frame: Buffer | null
 }
 
 /**
- * Opens an event stream that sends the current state, and then each change. `next` receives the state that the client
- * has, or '' for none. It runs again after each change, and for a reader that was behind. If it fails, the client
- * receives the error as the response: immediately, or after it reconnects.
+ * Opens an event stream that sends the current state, and then each change. `next` receives the client's state, or ''
+ * if it has none, and runs again after each change and when a slow reader catches up. If it fails, the client gets an
+ * error response, either immediately or when it reconnects.
  */
 export async function followState(
   request: FastifyRequest,

@@ -10,10 +10,10 @@ export type ReportOmitted = (
   translation: Pick<Translation<unknown>, 'environment' | 'missing'>,
 ) => string | undefined
 
-/** The beginning of the warning about omitted flags. */
+/** The prefix of the warning about omitted flags. */
 export const unsupported = 'this SDK does not support'
 
-/** Reports omitted flags in the header `Flags-Warning`, and with `log` after each change. */
+/** Reports omitted flags in the `Flags-Warning` header, and through `log` after each change. */
 export function omittedFlagsReporter(log: (fields: object) => void, onFetch?: (scope: Scope) => void): ReportOmitted {
   /**
    * The last logged flags by namespace and environment. Uses the environment in force, because clients can invent

@@ -26,8 +26,8 @@ const omittedFlags = () =>
   })
 
 /**
- * Adds `GET /export/omitted`, which lists the flags that the formats of other servers cannot express. Their clients
- * receive an approximation, or else return the caller's default.
+ * Adds `GET /export/omitted`, which lists the flags that vendor formats cannot express. Those vendors' SDKs get an
+ * approximation, or else return the caller's default.
  */
 export function omittedRoute(app: App, { translations }: Pick<RouteServices, 'translations'>): void {
   app.route({

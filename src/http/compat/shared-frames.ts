@@ -2,17 +2,17 @@ import { changesSince, type Translation, type TranslationChanges } from '../../t
 import { bytesOf } from '../server/response-cache.ts'
 import type { FollowedTranslation } from './follow-state.ts'
 
-/** Returns the frame for a stream that has last received the state `sent`, or '' for none. null if nothing changed. */
+/** Returns the next frame for a stream whose last state is `sent` ('' if it is new), or null if nothing changed. */
 export type FrameSince<Item> = (translation: Translation<Item>, sent: string) => Promise<Buffer | null>
 
-/** The events of a protocol. Each function returns their text in parts that are quick to create. */
+/** A protocol's events. Each function returns its text in chunks that are cheap to produce. */
 export interface TranslationEvents<Item> {
   /** Replaces all flags of an SDK. `isFirst` is true at the start of a stream. */
   all(translation: Translation<Item>, isFirst: boolean): Iterable<string>
   changed(translation: Translation<Item>, changes: TranslationChanges<Item>): Iterable<string>
 }
 
-/** Creates each frame once, because streams of a scope with the same state receive the same bytes. */
+/** Builds each frame once, because all streams with the same scope and state receive the same bytes. */
 export function sharedFrames<Item>(events: TranslationEvents<Item>): FrameSince<Item> {
   const frames = new WeakMap<Translation<Item>, Map<string, Promise<Buffer>>>()
   return async (translation, sent) => {

@@ -76,7 +76,7 @@ export function notePoll(request: ClientRequest, { clients }: ClientDeps, result
   if (poll) clients.polled(poll)
 }
 
-/** Prepares a bulk evaluation for the current time, with an entity tag that needs no evaluation. */
+/** Prepares a bulk evaluation at the current time. Its ETag is computed without evaluating any flag. */
 export function openBulk(
   { scope, caller, headers, address }: ClientRequest,
   catalog: ClientDeps['catalog'],

@@ -81,7 +81,7 @@ export interface ClientResponse {
 /** The continuation of a handler that has to wait, yield or use the main thread. Only Fastify runs it. */
 export type Later = (work: WorkBudget, services: ClientServices) => Promise<ClientResponse | Later>
 
-/** What handlers can use in each thread. */
+/** What handlers can use on any thread. */
 export interface ClientDeps extends Pick<RouteServices, 'peerHeaders' | 'streamToken'> {
   readonly anonymous: AnonymousCounter
   readonly catalog: Pick<Catalog, 'root' | 'ruleset'>
@@ -90,7 +90,7 @@ export interface ClientDeps extends Pick<RouteServices, 'peerHeaders' | 'streamT
   readonly node: Pick<NodeView, 'isStale'>
 }
 
-/** What they can use in the main thread. */
+/** What handlers can use only on the main thread. */
 export type ClientServices = Pick<
   RouteServices,
   keyof ClientDeps | 'budgets' | 'freshness' | 'reads' | 'recent' | 'updates'
@@ -118,7 +118,7 @@ export function toClientRequest(request: FastifyRequest): ClientRequest {
   return { scope, headers, caller, address: ip, params: params as ClientRequest['params'], query, body }
 }
 
-/** Runs the handler of a route to its end, and sends the response. */
+/** Runs a route's handler to completion and sends the response. */
 export async function replyToClient(
   reply: FastifyReply,
   route: ClientRoute,

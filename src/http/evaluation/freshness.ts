@@ -87,7 +87,7 @@ export function honourMinVersion(app: App, freshness: Freshness): void {
 }
 
 /**
- * Adds `Flags-Stale: true` to all evaluations of a node that may be isolated. The responses are correct for its root.
+ * Adds `Flags-Stale: true` to evaluations while the node may be isolated. They are correct for the ruleset that it has.
  */
 export function markStaleResponses(app: App, isStale: () => boolean): void {
   app.addHook('onRoute', (route) => {

@@ -28,8 +28,7 @@ export interface OfrepFailure {
 }
 
 /**
- * Returns the failure, if any. Without a required subject, OpenFeature clients must receive an error; native clients
- * receive a response.
+ * Returns the OFREP failure, if any. A missing subject is an error for OpenFeature clients, but not for native ones.
  */
 export function ofrepFailure(flag: CompiledFlag, evaluation: Evaluation): OfrepFailure | undefined {
   const { errorCode, errorDetails, subjectMissing } = evaluation

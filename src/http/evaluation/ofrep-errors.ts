@@ -29,7 +29,7 @@ function ofrepErrors(logError: ErrorLog): ErrorHandler {
   }
 }
 
-/** Uses that format for all routes of a scope. */
+/** Sends errors in OFREP's format on all routes of a Fastify scope. */
 export function useOfrepErrors(app: App, { logError }: { readonly logError: ErrorLog }): void {
   app.setErrorHandler(ofrepErrors(logError))
 }

@@ -42,7 +42,7 @@ function withoutFractions(item: string): string {
   return JSON.stringify({ ...flag, ...(flag.metadata && { metadata: Object.fromEntries(known) }) })
 }
 
-/** An item beyond the budget contains an error, and the status stays 200, as the protocol requires. */
+/** An item that exceeds the budget carries an error, while the status stays 200 as the protocol requires. */
 function errorOf({ key }: CompiledFlag, error: unknown): string {
   return JSON.stringify({ key, errorCode: 'GENERAL', errorDetails: toFlagsError(error).message })
 }

@@ -24,7 +24,7 @@ const rememberedMax = 10_000
 /** Resolves to true on the first node of the mesh that accepts this number, or a greater one, for the name. */
 export type Claim = (name: string, number: number) => Promise<boolean>
 
-/** Detects repeated reports. Clients number their reports consecutively. */
+/** Detects duplicate reports by the sequence numbers that clients give them. */
 export class ReportedSequences {
   readonly taken = { counted: 0, repeated: 0 }
   readonly #claim: Claim

@@ -19,7 +19,7 @@ import { WorkBudget } from './work-budget.ts'
 
 const name = z.string().min(1).max(256)
 
-/** An event of a subject, as a client reports it. */
+/** A user event as a client reports it. */
 export const trackedEvent = z.strictObject({
   event: name.describe('The name of the event in experiments'),
   context,
@@ -35,7 +35,7 @@ export const trackedEvent = z.strictObject({
 })
 export type TrackedEvent = z.infer<typeof trackedEvent>
 
-/** An outcome without the scope, which the request names. */
+/** An outcome without its scope, which comes from the request. */
 export type SentOutcome = Omit<TrackedOutcome, 'namespace' | 'environment'>
 
 export interface OutcomeDeps {
@@ -46,8 +46,8 @@ export interface OutcomeDeps {
 }
 
 /**
- * Prepares the outcomes of a request, and returns a function that counts them. Throws LIMIT_EXCEEDED before anything
- * counts, because a client repeats a rejected batch in smaller parts.
+ * Validates a request's outcomes and returns a function that counts them. Throws LIMIT_EXCEEDED before counting any,
+ * because clients retry a rejected batch in smaller parts.
  */
 export function prepareOutcomes(
   { catalog, outcomes, events, meter }: OutcomeDeps,

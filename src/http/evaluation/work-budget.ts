@@ -8,8 +8,8 @@ import { yieldEvery } from '../../base/pauses/yield-every.ts'
 export const stepsAnItem = 20
 
 /**
- * Limits the work of one request. Counts steps before they run, and bytes while the response grows. Beyond a limit, the
- * client receives an error, in a list only for the affected item.
+ * Limits the work for one request. Steps are counted before they run, and bytes as the response grows. Exceeding a
+ * limit is an error, which in a list only affects that item.
  */
 export class WorkBudget {
   readonly #request: FastifyRequest

@@ -47,7 +47,7 @@ function stateEvent(state: 'ready' | 'stale', warning?: string): string {
   return `event: state\ndata: ${JSON.stringify({ state, warning })}\n\n`
 }
 
-/** Formats the event with the content of a client. */
+/** Formats the `flags` event, which carries a client's definitions or results. */
 export function* flagsEvent(json: Iterable<string>): Iterable<string> {
   yield 'event: flags\ndata: '
   yield* json
@@ -55,8 +55,8 @@ export function* flagsEvent(json: Iterable<string>): Iterable<string> {
 }
 
 /**
- * Sends a client its flags, its state and the questions of receipts (docs/protocol.md). Invariant: `ready` and a
- * question follow all content that this node has at that time.
+ * Sends a client its flags, its status and confirmation requests for receipts (docs/protocol.md). Invariant: `ready`
+ * and confirmation requests are only sent after all content that this node has at that time.
  */
 export class ContentStream {
   readonly #reply: FastifyReply

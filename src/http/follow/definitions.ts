@@ -38,7 +38,7 @@ const viewsMax = 100
 const nothing = { flags: [], segments: [] }
 const urgentFrames = new WeakMap<Update, Buffer | undefined>()
 
-/** Returns a function for the flags of a client that evaluates them in process. Equal clients share its result. */
+/** Returns a function that looks up the flags for a client that evaluates locally. Equivalent clients share a view. */
 export function clientViews(deps: ViewDeps): (viewed: ViewedScope) => DefinitionsView {
   const viewOf = memoize(viewsMax, (json) => clientView(JSON.parse(json), deps))
   return (viewed) => viewOf(JSON.stringify(viewed))
@@ -107,7 +107,7 @@ export function updateDocument(
   }
 }
 
-/** Adds the events of a stream, which all clients with the same position share. */
+/** Adds stream events to a view. All clients at the same position share them. */
 export function streamedDefinitions(
   request: FastifyRequest,
   content: DefinitionsView,

@@ -1,7 +1,9 @@
 import { hash } from 'node:crypto'
 import type { IncomingHttpHeaders } from 'node:http'
 
-/** What a client has received. It stores the text, and sends it to its next node. */
+/**
+ * What a client has received so far. The client stores it as a string and sends it to the next node that it contacts.
+ */
 export interface Position {
   /** See `Content`. */
   readonly view: string
@@ -16,7 +18,7 @@ export interface Position {
   readonly portable?: true | undefined
 }
 
-/** Sides of a partition that a position remembers. */
+/** How many sides of a partition a position remembers. */
 export const aheadMax = 4
 const portableMark = '~portable'
 const stampPattern = /^[0-9a-f]{32}$/
@@ -25,7 +27,7 @@ export function formatPosition({ view, version, root, newest, ahead, portable }:
   return [view, version, root, newest, ...ahead].join('~') + (portable ? portableMark : '')
 }
 
-/** Accepts any text. For an invalid position, the view matches no content. */
+/** Accepts any string. An invalid position gets a view that matches no content. */
 export function parsePosition(text: string): Position {
   const [view = '', version = '', root = '', newest = '', ...ahead] = text.split('~', 4 + aheadMax)
   const isStamp = (stamp: string) => stampPattern.test(stamp)
@@ -33,12 +35,12 @@ export function parsePosition(text: string): Position {
   return { view, version, root, newest: isStamp(newest) ? newest : '', ahead: ahead.filter(isStamp), portable }
 }
 
-/** Returns a part of a position. It is long enough to separate the cached content of different keys. */
+/** Hashes one part of a position. The hash is long enough to keep the cached content of different keys apart. */
 export function digestOf(value: unknown): string {
   return hash('sha256', JSON.stringify(value), 'base64url').slice(0, 16)
 }
 
-/** True for a client that keeps a position. Released clients send a root in the same header. */
+/** True if the client tracks a position. Older clients send a root hash in the same header. */
 export function keepsPosition({ accept }: IncomingHttpHeaders): boolean {
   return accept?.includes(';protocol=2') === true
 }

@@ -46,8 +46,8 @@ interface UpdatesDeps {
 const announcedMs = 10_000
 
 /**
- * Decides what a client needs (docs/decisions/061). Invariant: a client receives an older state than its own only if no
- * member of the mesh has the newer one, as after a restored backup.
+ * Decides what to send a client (docs/decisions/061). Invariant: a client is only moved back to an older state if no
+ * mesh member has the newer one, such as after a backup is restored.
  */
 export class Updates {
   readonly #deps: UpdatesDeps
@@ -81,7 +81,7 @@ export class Updates {
     return update
   }
 
-  /** Returns the properties with which a document of the current content begins. */
+  /** Returns the leading properties of a document with the current content. */
   headOf(content: Content, ahead: readonly string[]): { readonly position: string; readonly ahead?: string } {
     const { catalog, recent } = this.#deps
     const state = { version: content.version(), root: recent.current(), newest: catalog.log.newestWrite() }

@@ -37,7 +37,7 @@ type ResponseSchema =
   | { readonly type: string; readonly description: string }
   | null
 
-/** The description of a route, in addition to its validation schemas. */
+/** A route's OpenAPI description, apart from its validation schemas. */
 export interface Operation {
   readonly tag: (typeof tags)[number]
   readonly summary: string

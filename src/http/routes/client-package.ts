@@ -26,7 +26,7 @@ const packages = {
 /** Time for which the node repeats a failure. Each attempt can start a build, and the routes require no key. */
 const retryMs = 10_000
 
-/** Adds the packages of the clients of this version. */
+/** Adds the downloads for this version's client packages. */
 export function clientPackageRoutes(
   app: App,
   { readClientPackage: read = (file) => readClientPackage(home, file) }: Pick<RouteServices, 'readClientPackage'>,
@@ -54,8 +54,8 @@ export function clientPackageRoutes(
 }
 
 /**
- * Returns a client package of a folder. Only a checkout has the script, which packs the clients in about 15 s if their
- * sources have changed. Throws NOT_FOUND.
+ * Reads a client package from a folder. In a checkout, a script first repacks the clients if their sources have
+ * changed, which takes about 15 s. Throws NOT_FOUND.
  */
 export async function readClientPackage(folder: string, file = 'client.tgz'): Promise<Buffer> {
   const script = join(folder, 'scripts/build.mjs')

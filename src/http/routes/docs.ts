@@ -105,8 +105,7 @@ export function docsRoutes(
 }
 
 /**
- * Adds `GET /schema/flag.json`, the schema of files for `flags-mesh apply`, which editors use. Created on the first
- * request.
+ * Adds `GET /schema/flag.json`, which editors use to check `flags-mesh apply` files. It is built on the first request.
  */
 export function schemaRoute(app: App): void {
   let schema: string | undefined

@@ -12,9 +12,7 @@ import type { App } from '../types.ts'
 /** The output of `npm run build:page`, at the same place in a clone, a package and the container. */
 const builtPage = join(dirname(findPackageJSON('.', import.meta.url) ?? ''), 'dist/dashboard')
 
-/**
- * The page loads everything from this node. It connects only to this node and those that replace it after a failure.
- */
+/** The dashboard loads everything from this node, and only connects to it and to the nodes that it can fail over to. */
 function policyOf(nodes: RouteServices['nodes']): PagePolicy {
   return {
     useDefaults: false,
@@ -32,8 +30,8 @@ function policyOf(nodes: RouteServices['nodes']): PagePolicy {
 }
 
 /**
- * Adds `GET /`, which returns the page to browsers and the list of routes to other clients. Below `/ui/` are the
- * screens, which the page routes itself, and its files, whose names change with their content.
+ * Adds `GET /`, which serves the dashboard to browsers and a list of routes to other clients. `/ui/` holds the
+ * dashboard's client-side routes and its content-hashed assets.
  */
 export function pageRoutes(
   app: App,

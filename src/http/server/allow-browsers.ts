@@ -28,8 +28,8 @@ const toPageOfMesh = {
 }
 
 /**
- * Lets the page continue on this node after its own node has failed (docs/decisions/036). Applies to all routes of a
- * scope, but only to origins that `isFromMesh` accepts.
+ * Lets the dashboard fail over to this node (docs/decisions/036). Applies to all routes of a scope, but only to origins
+ * that `isFromMesh` accepts.
  */
 export function allowPageOfMesh(scope: App, isFromMesh: (origin: string) => boolean): void {
   scope.addHook('onRequest', ({ headers: { origin } }, reply, done) => {
@@ -39,7 +39,7 @@ export function allowPageOfMesh(scope: App, isFromMesh: (origin: string) => bool
   })
 }
 
-/** Answers the preflights of pages that `allowPageOfMesh` accepts. */
+/** Answers CORS preflights from the origins that `allowPageOfMesh` accepts. */
 export function handleMeshPreflights(scope: App): void {
   scope.options('*', (_, reply) => {
     if (reply.hasHeader('access-control-allow-origin')) reply.code(204).send()
@@ -50,7 +50,9 @@ export function handleMeshPreflights(scope: App): void {
 /** Returns the CORS headers of a response for the `Origin` of the request. */
 export type PageHeaders = (origin: string | undefined) => Readonly<Record<string, string>>
 
-/** Allows pages of these origins to read answers. `*` allows every origin. An empty list adds no headers. */
+/**
+ * Builds the CORS headers that let these origins read responses. `*` allows any origin. An empty list adds no headers.
+ */
 export function pageHeaders(origins: readonly string[]): PageHeaders {
   const toAll = { 'access-control-allow-origin': '*', 'access-control-expose-headers': exposed }
   if (origins.length === 0) return () => ({})
@@ -60,7 +62,7 @@ export function pageHeaders(origins: readonly string[]): PageHeaders {
     origin !== undefined && origins.includes(origin) ? { ...toOthers, 'access-control-allow-origin': origin } : toOthers
 }
 
-/** Allows pages of these origins to read the responses of a scope. Other scopes stay closed. */
+/** Enables CORS for these origins on a scope's routes. Other scopes stay closed. */
 export function allowBrowsers(app: App, origins: readonly string[]): void {
   if (origins.length === 0) return
   const headersFor = pageHeaders(origins)

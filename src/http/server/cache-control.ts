@@ -20,7 +20,7 @@ export function preventCaching(app: App): void {
   })
 }
 
-/** Adds the name of a header to `Vary`, which can already contain `Origin`. */
+/** Appends a header name to `Vary`, which may already contain `Origin`. */
 export function addVary(reply: FastifyReply, name: string): FastifyReply {
   const earlier = reply.getHeader('vary')
   return reply.header('vary', earlier ? `${earlier}, ${name}` : name)

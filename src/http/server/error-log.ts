@@ -8,8 +8,8 @@ const quietMs = 10_000
 export type ErrorLog = (error: unknown, known: FlagsError, request: FastifyRequest) => void
 
 /**
- * Logs internal errors at `error`, with their stack. Logs temporary failures (503) at `warn`, at most once per interval
- * and route, with the number of requests rejected since the last entry. Does not log errors of clients.
+ * Logs internal errors at `error`, with their stack. Temporary failures (503) are logged at `warn`, at most once per
+ * interval and route, with the number of requests rejected since the last entry. Client errors are not logged.
  */
 export function createErrorLog(logger: Logger): ErrorLog {
   const states = new Map<string, { toldMs: number; untold: number }>()

@@ -15,10 +15,7 @@ import { unconfirmedIfStored, withStatusForProxy } from './safe-retries.ts'
 
 export type ErrorHandler = (error: unknown, request: FastifyRequest, reply: FastifyReply) => void
 
-/**
- * Returns any error as `application/problem+json`, and logs errors of the server. Errors with status 500 or higher
- * contain the request id.
- */
+/** Sends any error as `application/problem+json`, and logs server errors. 5xx responses include the request ID. */
 export function problemHandler(logError: ErrorLog): ErrorHandler {
   return (error, request, reply) => {
     const known = unconfirmedIfStored(toFlagsError(error), request)
@@ -41,7 +38,7 @@ export function problemHandler(logError: ErrorLog): ErrorHandler {
   }
 }
 
-/** True if the rest of the body is too large to keep the connection for further requests. */
+/** True if too much of the body is still unread for the connection to be worth keeping alive. */
 export function hasMuchToCome({ complete, headers }: IncomingMessage): boolean {
   if (complete) return false
   return headers['transfer-encoding'] !== undefined || Number(headers['content-length'] ?? 0) > skippedBytesMax
@@ -97,7 +94,7 @@ function brokenLine({ rawPacket, bytesParsed = 0 }: ParserError): string {
 /** Errors of connections that cannot carry a response. Node.js leaves it to this handler to close them. */
 const codesWithoutResponse: readonly (string | undefined)[] = ['ECONNRESET', 'ERR_TLS_HANDSHAKE_TIMEOUT']
 
-/** Responds to requests that the parser of Node.js rejects: invalid syntax, unknown methods, long or slow headers. */
+/** Responds to requests that Node's HTTP parser rejects: bad syntax, unknown methods, and oversized or slow headers. */
 export function handleBrokenRequest(error: ParserError, socket: Socket): void {
   if (codesWithoutResponse.includes(error.code) || !socket.writable) {
     socket.destroy()

@@ -60,7 +60,7 @@ function warningCollectorOf(request: FastifyRequest): Warn | undefined {
   return (warning) => bodyWarnings.set(request, asciiOf(warning))
 }
 
-/** Returns the warning about a body for the `warnings` of the response, which more people see than the header. */
+/** Takes the request body's warnings for the response's `warnings` field, which more people notice than the header. */
 export function takeBodyWarnings(request: FastifyRequest): readonly Warning[] {
   const message = bodyWarnings.get(request)
   bodyWarnings.delete(request)

@@ -23,8 +23,8 @@ interface LoggedRequest {
 }
 
 /**
- * Returns the URL of a request for logs and traces, without secrets and values of a context. No route accepts API keys
- * in the URL, but some clients send them.
+ * Strips secrets and context values from a request's URL, for logs and traces. No route accepts API keys in the URL,
+ * but some clients send them anyway.
  */
 export function loggedUrl({ originalUrl, routeOptions }: LoggedRequest): string {
   const shown = isWrite(routeOptions.config?.access) ? shownInWrites : shownInReads

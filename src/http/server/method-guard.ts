@@ -10,7 +10,7 @@ declare module 'fastify' {
   }
 }
 
-/** Returns the sorted methods of a path. Empty for an unknown path. */
+/** Returns the methods that a path supports, sorted. Empty for an unknown path. */
 export type MethodsOf = (path: string) => readonly string[]
 
 /**

@@ -37,10 +37,7 @@ export async function readPageFiles(directory: string): Promise<PageFiles> {
   return new Map(await Promise.all(files))
 }
 
-/**
- * Sends the page for the path of a request. Its links are relative to that path, because a proxy can add a prefix that
- * the node does not know.
- */
+/** Sends the dashboard with links relative to the request's path, because a proxy can add an unknown prefix. */
 export function sendPageAt(request: FastifyRequest, reply: FastifyReply, { type, identity }: PageFile): FastifyReply {
   const [path = '/'] = request.originalUrl.split('?')
   const toRoot = '../'.repeat(path.split('/').length - 2) || './'

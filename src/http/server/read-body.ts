@@ -30,7 +30,7 @@ export function noteResponses(app: App): void {
   })
 }
 
-/** Accounts for a body while it is in memory. */
+/** Counts a request body against the memory budget while it is held. */
 export interface BodyAccount {
   /**
    * Adds the size of a chunk. Throws the error for the client if the total is too large. The rest of the body is then
@@ -126,7 +126,7 @@ function tooLarge(bytesMax: number): FlagsError {
   return new FlagsError('TOO_LARGE', `The body exceeds the limit of ${bytesMax} bytes for this route. ${advice}`)
 }
 
-/** Returns the account of one request in a shared budget. */
+/** Opens one request's account in a shared budget. */
 export function accountWith(budget: SharedQuota, holder: string) {
   let held = 0
   let isClosed = false

@@ -61,7 +61,7 @@ export interface Packed {
   readonly encoding: Encoding | 'identity'
 }
 
-/** Sends a response that depends on the caller. Compresses a large one, because lists are slow over remote networks. */
+/** Sends a caller-specific response. Large ones are compressed, because long lists are slow over a remote network. */
 export async function sendPacked(
   request: FastifyRequest,
   reply: FastifyReply,

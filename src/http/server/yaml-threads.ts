@@ -11,7 +11,7 @@ const sharedCharactersMax = 100_000
 /** Parsing takes about a hundred times a document's size. */
 const heapMb = { min: 48, max: 256 }
 
-/** What only the text of a document shows. */
+/** Facts about a YAML document that parsing would lose. */
 export interface YamlNotes {
   readonly ambiguous: readonly AmbiguousNumber[]
   readonly lacksSegments: boolean

@@ -11,9 +11,7 @@ const prefixes: Readonly<Record<string, string>> = {
   headers: 'headers',
 }
 
-/**
- * Validates requests with the zod schemas of their route. Invalid requests are MALFORMED, with the path of each fault.
- */
+/** Validates requests against their route's Zod schemas. Invalid ones are MALFORMED, with the path of each issue. */
 export const zodValidator: FastifySchemaCompiler<z.ZodType> = ({ schema, httpPart }) => {
   const prefix = prefixes[httpPart ?? 'body'] ?? ''
   return (data) => {
@@ -22,7 +20,7 @@ export const zodValidator: FastifySchemaCompiler<z.ZodType> = ({ schema, httpPar
   }
 }
 
-/** Validates `data` and returns the result of the schema. Throws MALFORMED. `path` is the place of `data`. */
+/** Parses `data` with a schema, or throws MALFORMED. `path` says where `data` is in the request. */
 export function parsed<S extends z.ZodType>(schema: S, data: unknown, path = ''): z.infer<S> {
   const result = schema.safeParse(data, withKnownNames)
   if (!result.success) throw malformed(result.error, path)

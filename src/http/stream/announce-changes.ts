@@ -16,7 +16,7 @@ const noFrame = Buffer.alloc(0)
 /** Makes clients look for another node. Those of earlier releases ignore it. */
 const isolatedFrame = Buffer.from('event: isolated\ndata: {}\n\n')
 
-/** Opens a stream that names changes, for clients that load their flags with other requests. */
+/** Opens a stream that only announces changes, for clients that fetch their flags separately. */
 export async function announceChanges(reply: FastifyReply, asked: Reader, deps: AnnounceDeps): Promise<FastifyReply> {
   const { changes, clients, frames, node, peerProgress } = deps
   const { request } = reply

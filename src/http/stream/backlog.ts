@@ -18,8 +18,8 @@ export function isShared(frame: Buffer): boolean {
 }
 
 /**
- * The memory that pending data needs. A shared frame counts once. The largest one does not count, so that clients can
- * receive a ruleset of any size.
+ * Tracks the memory used by unsent stream data. A shared frame counts once. The largest frame is exempt, so that
+ * clients can receive a ruleset of any size.
  */
 export class Backlog<Stream extends Waiting> {
   bytes = 0

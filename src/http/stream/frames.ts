@@ -55,7 +55,7 @@ const ofrep: Dialect = {
 }
 const questionMark = '~'
 
-/** Splits the entity tag of an event for OpenFeature clients into the root and a question. */
+/** Splits the ETag of an OpenFeature event into the root hash and a confirmation request. */
 export function questionIn(etag: string): readonly [root: string, question: string | undefined] {
   const [root = '', question] = etag.split(questionMark)
   return [root, question]

@@ -8,7 +8,7 @@ import { Negotiator } from '@fastify/accept-negotiator'
  * follow each other in any order, so all streams share the blocks of an event. The stream ends without a trailer.
  */
 
-/** Deflate, without a name, a time or a system. */
+/** A gzip header for deflate, with no file name, timestamp or operating system. */
 export const gzipHeader = Buffer.from([0x1f, 0x8b, 8, 0, 0, 0, 0, 0, 0, 0xff])
 
 /** Ends the blocks at a byte, and makes decoders pass the event on. */
@@ -22,7 +22,7 @@ export function sharedBlocks(frame: Buffer): Promise<Buffer> {
   return deflate(frame, { finishFlush, level: 5 })
 }
 
-/** Encodes a frame for one client. A small one stays as it is, in a stored block (RFC 1951, section 3.2.4). */
+/** Encodes a frame for one client. Small frames go uncompressed, in a stored block (RFC 1951, section 3.2.4). */
 export function ownBlocks(frame: Buffer): Buffer {
   if (frame.length > storedBytesMax) return deflateRawSync(frame, { finishFlush, level: 1 })
   const head = Buffer.alloc(5)

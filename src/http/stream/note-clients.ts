@@ -29,7 +29,7 @@ declare module 'fastify' {
 
 const nameCharactersMax = 64
 
-/** Notes polls and reports of clients at the routes that state a `client`. See `ConnectedClients`. */
+/** Records polls and reports on the routes that declare a `client`. See `ConnectedClients`. */
 export function noteClients(app: App, clients: ConnectedClients): void {
   app.addHook('onRoute', (route) => {
     const { client: kind, clientRoute, reports, access } = route.config ?? {}
@@ -50,7 +50,7 @@ export function noteClients(app: App, clients: ConnectedClients): void {
   })
 }
 
-/** Notes the client of a stream until its response ends. `canAnswer` is true if its protocol has confirmations. */
+/** Tracks a stream's client until the response ends. `canAnswer` is true if its protocol supports confirmations. */
 export function noteStream(
   clients: ConnectedClients,
   { request, raw }: FastifyReply,
@@ -74,8 +74,8 @@ export interface PollResult {
 }
 
 /**
- * Returns undefined for programs that ask again before each use: serverless functions, and those that evaluate for many
- * users. The latter send no entity tag.
+ * Returns undefined for applications that fetch before every use: serverless functions, and servers that evaluate for
+ * many users. The latter send no ETag.
  */
 export function pollOf(contact: Contact, { kind, isEvaluated, isUnchanged, startedMs }: PollResult): Poll | undefined {
   const { accept, 'if-none-match': etag, 'last-event-id': position } = contact.headers
@@ -93,13 +93,13 @@ export function pollOf(contact: Contact, { kind, isEvaluated, isUnchanged, start
   }
 }
 
-/** Returns the milliseconds between polls that an SDK states. */
+/** Returns the polling interval that an SDK reports, in milliseconds. */
 function statedIntervalIn(headers: IncomingHttpHeaders): number | undefined {
   const stated = Number(headers['unleash-interval'])
   return stated > 0 ? stated : undefined
 }
 
-/** A request of a client. */
+/** A request from a client. */
 export interface Contact extends Scope {
   readonly headers: IncomingHttpHeaders
   readonly ip: string

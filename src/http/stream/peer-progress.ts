@@ -23,8 +23,8 @@ interface PeerProgressDeps {
 }
 
 /**
- * Tracks when the peers serve the changes of this node, because a client that is notified of a change here can load it
- * from any of them. It asks them only on demand. See `ReloadEvents`.
+ * Tracks when peers start serving this node's changes, because a client that is notified here may reload from any of
+ * them. Peers are only asked on demand. See `ReloadEvents`.
  */
 export class PeerProgress {
   /** The live peers serve what this node had at this monotonic time, unless they have failed. */

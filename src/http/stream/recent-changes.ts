@@ -6,7 +6,7 @@ import type { Ruleset } from '../../evaluation/ruleset/ruleset.ts'
 import type { ChangedVersions, Versions } from '../../evaluation/ruleset/versions.ts'
 import { type HiddenFlags, ServerFlags } from './server-flags.ts'
 
-/** The latest changes of the ruleset, by the root that each produced. */
+/** The latest ruleset changes, keyed by the root hash that each produced. */
 export interface RecentChanges {
   /**
    * Returns the root after the latest ruleset change. The current root can differ, because API keys and the audit log

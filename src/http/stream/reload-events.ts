@@ -1,8 +1,8 @@
 import type { PeerProgress } from './peer-progress.ts'
 
 /**
- * Times the events of one stream that have no content, and make the client load its flags from any node. Such an event
- * waits a moment for the peers. If it leaves before they serve the change, the stream repeats it afterwards.
+ * Schedules a stream's reload events, which carry no flags and make the client fetch them from any node. Each event
+ * waits briefly for the peers. If it goes out before they serve the change, it is sent again once they do.
  */
 export class ReloadEvents {
   readonly #progress: PeerProgress

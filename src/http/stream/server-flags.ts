@@ -3,8 +3,8 @@ import { isForPages } from '../../evaluation/model/available-to.ts'
 import type { Ruleset } from '../../evaluation/ruleset/ruleset.ts'
 
 /**
- * The flags of a change that browser keys neither had nor receive, by namespace. null if the node cannot tell. Pages
- * then load the whole ruleset, so that no message names a flag for servers.
+ * The changed flags that browser keys could see neither before nor after, by namespace. Null if the node cannot tell.
+ * Browsers then reload the whole ruleset, so that no message reveals a server-only flag.
  */
 export type HiddenFlags = ReadonlyMap<string, ReadonlySet<string> | null>
 

@@ -1,15 +1,15 @@
 import type { Writable } from 'node:stream'
 
-/** The largest record of TLS. */
+/** The maximum size of a TLS record. */
 export const sliceBytes = 16 * 1024
 
 /** A response, or the stream that relays it to a worker. */
 type Sink = Writable & { readonly socket?: Writable | null }
 
 /**
- * Writes a shared frame and the bytes of this stream, which `text` has in Latin-1. Calls `onFlushed` when each of them
- * has left. Without the cork, a response postpones its system call to the next tick, where the time does not count
- * towards the turn of the caller.
+ * Writes a shared frame and this stream's own bytes, which `text` holds as Latin-1. Calls `onFlushed` as each is
+ * flushed. Without corking, the response would defer its system call to the next tick, where it would not count toward
+ * the caller's time slice.
  */
 export function writeFrame(sink: Sink, frame: Buffer, text: string, onFlushed: () => void): void {
   const { socket } = sink
@@ -19,14 +19,15 @@ export function writeFrame(sink: Sink, frame: Buffer, text: string, onFlushed: (
   socket?.uncork()
 }
 
-/** True for a connection that copies what it sends. */
+/** True for a TLS connection, which copies everything that it sends. */
 export function isEncrypted({ socket }: Sink): boolean {
   return Boolean(socket && 'encrypted' in socket)
 }
 
 /**
- * Writes a frame and then a text, each slice after the previous one has left. TLS then holds one slice per stream, and
- * all streams share the frame. Calls `onSlice` after each slice with the bytes that remain, and with 0 at the end.
+ * Writes a frame and then a string in slices, waiting for each to flush. That way TLS only buffers one slice per
+ * stream, and all streams share the frame. Calls `onSlice` after each slice with the bytes remaining, which is 0 at the
+ * end.
  */
 export function writeInSlices(sink: Writable, frame: Buffer, text: string, onSlice: (bytesLeft: number) => void): void {
   const writeFrom = (start: number) => {

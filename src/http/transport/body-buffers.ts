@@ -7,7 +7,7 @@ const lent = new WeakSet<ArrayBufferLike>()
 const smallBytes = 2_048
 let spare: ArrayBufferLike | undefined
 
-/** Returns a buffer with arbitrary content. */
+/** Returns an uninitialized buffer. */
 export function borrowBuffer(length: number): Buffer {
   // Node.js has a pool for small buffers. They would only displace the spare one.
   if (length < smallBytes) return Buffer.allocUnsafe(length)
@@ -29,7 +29,7 @@ export function returnBuffer(bytes: Buffer): void {
   if (isBorrowed(bytes)) spare = bytes.buffer
 }
 
-/** Decodes and returns a buffer. */
+/** Decodes a borrowed buffer and releases it. */
 export function takeText(bytes: Buffer, encoding: 'utf8' | 'latin1' = 'utf8'): string {
   returnBuffer(bytes)
   return bytes.toString(encoding)

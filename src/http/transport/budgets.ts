@@ -2,7 +2,7 @@ import { documentsMax, strangersBytesMax, streamsMax } from '../../base/limits.t
 import { computeLimits, memoryBytes, normalBytes, roomForBodies } from './memory.ts'
 import { SharedQuota } from './shared-quota.ts'
 
-/** Limits of resources that all clients share, which protect the memory of the node. */
+/** Limits on the resources that all clients share. They keep the node from running out of memory. */
 export interface Budgets {
   /** Bytes of request bodies from clients with a valid key, or from all clients of an open node. */
   readonly bodies: SharedQuota

@@ -55,8 +55,8 @@ export function sweepUntilClosed(
 }
 
 /**
- * Closes the app in order: first streams (`stopStreams`), then requests in flight, then their connections. Clients keep
- * connections open for further requests, and the server would otherwise wait until they time out.
+ * Shuts down gracefully: first streams (`stopStreams`), then requests in flight, then their connections. Otherwise the
+ * server would wait for keep-alive connections to time out.
  */
 export function closeGracefully(app: App, stopStreams: () => void): void {
   app.addHook('preClose', async () => {

@@ -23,8 +23,8 @@ interface Served extends Socket {
 }
 
 /**
- * Sends the responses of one turn of the event loop together. A client on the same machine then wakes up once for many
- * responses, and not for each, which takes longer than an evaluation. Connections have at most one response here.
+ * Batches the responses of one event loop turn. A client on the same machine then wakes up once for all of them, and a
+ * wakeup costs more than an evaluation. Holds at most one response per connection.
  */
 export class HeldResponses {
   readonly #sockets = new Queue<Served>()
@@ -58,7 +58,7 @@ export class HeldResponses {
   }
 }
 
-/** Returns the encoding of the body. ASCII is equal in both, and latin1 is faster. */
+/** Picks the body's encoding. ASCII is the same in UTF-8 and latin1, and latin1 is faster. */
 export function chooseEncoding({ headers, body }: RawResponse): 'latin1' | 'utf8' {
   return Number(headers['content-length'] ?? 0) === body.length ? 'latin1' : 'utf8'
 }

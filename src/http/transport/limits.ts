@@ -1,6 +1,6 @@
 import type { KeyObject } from 'node:crypto'
 
-/** The client of this mesh at an OpenID Connect provider. */
+/** This mesh's client registration with an OpenID Connect provider. */
 export interface SignInSettings {
   readonly issuer: string
   /** Its name on the page. Default: its host. */
@@ -31,13 +31,13 @@ export interface TlsFiles {
   readonly lookMs?: number
 }
 
-/** A network in CIDR notation. A single address has all bits. */
+/** A network in CIDR notation. A single address has a full-length prefix. */
 export interface Network {
   readonly address: string
   readonly prefixBits: number
 }
 
-/** HTTP settings of the operator. The caller of `app.listen` chooses host and port. */
+/** The HTTP settings that an operator configures. The caller of `app.listen` chooses the host and port. */
 export interface HttpSettings {
   /** The API key with all permissions. Without it, the node is open to everyone who can reach it. */
   readonly adminKey?: string

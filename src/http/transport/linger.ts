@@ -10,9 +10,9 @@ const lingeringMax = 16
 let lingering = 0
 
 /**
- * Lets the client finish its request before the connection closes. Clients such as those of Python, Java and Ruby send
- * the whole body before they read the response. If the connection closes first, they report a broken pipe instead of
- * the reason. Node.js reads and discards the rest of the body. Call it before the last response of a connection ends.
+ * Lets the client finish sending before the connection closes. Python, Java and Ruby clients, among others, send the
+ * whole body before they read the response, and would report a broken pipe instead of our error. Node.js reads and
+ * discards the rest of the body. Call this before the connection's last response ends.
  */
 export function lingerBeforeClose(socket: Socket): void {
   if (socket.destroyed || lingering === lingeringMax) return

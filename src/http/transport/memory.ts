@@ -10,7 +10,7 @@ import {
 } from '../../base/limits.ts'
 
 const megabyte = 1024 * 1024
-/** Memory from which all limits have their normal sizes. */
+/** With at least this much memory, no limit is scaled down. */
 export const normalBytes = 2_048 * megabyte
 
 /** Memory of a node without flags, and of an evaluation worker without flags. */
@@ -50,7 +50,7 @@ export interface MemoryLimits {
   readonly translatedFlags: number
 }
 
-/** Returns the limit of the control group, or the memory of the machine. */
+/** Returns the cgroup memory limit, or else the machine's total memory. */
 export function memoryBytes(): number {
   return Math.min(process.constrainedMemory() || Number.POSITIVE_INFINITY, totalmem())
 }
@@ -67,12 +67,12 @@ export function computeLimits(bytes: number): MemoryLimits {
   }
 }
 
-/** Returns how many bytes of request bodies can be processed in the memory that is free. */
+/** Returns how many bytes of request bodies the free memory can handle. */
 export function roomForBodies(): number {
   return freeBytes(1) / copiesOfImport
 }
 
-/** Returns by how many stored bytes the ruleset can grow in the memory that is free. */
+/** Returns how many more stored bytes of ruleset fit in the free memory. */
 export function roomForRuleset(): number {
   return Math.max(0, freeBytes(heapShareMax)) / copiesInNode
 }
@@ -82,7 +82,7 @@ function freeBytes(heapShare: number): number {
   return Math.min(roomForProcess(), heapShare * heapMax - heap)
 }
 
-/** Returns by how many bytes the whole process can grow. */
+/** Returns how many more bytes the process can use. */
 export function roomForProcess(): number {
   return Math.min(memoryBytes() - process.memoryUsage.rss(), freemem())
 }
@@ -97,7 +97,7 @@ export function memoryToRestore(backup: { readonly rulesetBytes: number; readonl
   return nodeBytes + (copiesInNode / 2) * backup.rulesetBytes + backup.logBytes
 }
 
-/** Returns the size of a ruleset that fits into this memory with any clients. With fewer clients, more fits. */
+/** Returns the ruleset size that fits in this memory under any client load. With fewer clients, more fits. */
 export function fittingRulesetBytes(bytes: number): number {
   return Math.max(acceptedBytesMin, Math.floor((bytes - nodeBytes) / copiesWithClients))
 }
@@ -110,14 +110,14 @@ export function fitWorkers(bytes: number, wanted: number, rulesetBytes: number):
 }
 
 /**
- * Lets V8 collect garbage earlier on small machines. By default, the heap can double between two collections. Larger
- * machines keep the default, because an import of 10,000 flags would take 50 % more processor time.
+ * Makes V8 collect garbage sooner on small machines. By default, the heap can double between collections. Larger
+ * machines keep the default, because importing 10,000 flags would take 50% more CPU time.
  */
 export function saveMemory(bytes: number): void {
   if (bytes < normalBytes) setFlagsFromString('--heap-growing-percent=15')
 }
 
-/** Does the same only during `work`, because V8 accepts stored code only from a process with its default flags. */
+/** Like `saveMemory`, but only during `work`, because V8 only accepts cached code from a process with default flags. */
 export function savingMemory(bytes: number, work: () => void): void {
   saveMemory(bytes)
   work()

@@ -1,7 +1,6 @@
 /**
- * Replaces the JSON Schema compilers of Fastify, which servers with their own validators and serializers never use.
- * They would be a tenth of the code that a node loads. The bundle contains only this replacement
- * (scripts/pack/server-bundle.ts).
+ * Stubs out Fastify's JSON Schema compilers. We use our own validators and serializers, and the compilers would be a
+ * tenth of the code that a node loads. The bundle only contains this stub (scripts/pack/server-bundle.ts).
  */
 export const noJsonSchema = { compilersFactory: { buildValidator: unasked, buildSerializer: unasked } }
 

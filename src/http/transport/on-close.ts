@@ -1,8 +1,8 @@
 import type { Writable } from 'node:stream'
 
 /**
- * Releases what a response holds when it ends. Does so immediately if the client has left during an earlier pause,
- * because the event `close` has then passed.
+ * Releases a response's resources when it ends. If the client has already disconnected, `close` will not fire again, so
+ * they are released immediately.
  */
 export function onClose(response: Writable, release: () => void): void {
   if (response.destroyed) release()

@@ -1,4 +1,4 @@
-/** Shares a number of units among tasks, which wait in the order of their arrival. */
+/** A counting semaphore. Tasks wait in arrival order. */
 export class Semaphore {
   readonly #max: number
   #free: number

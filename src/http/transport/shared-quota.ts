@@ -1,6 +1,6 @@
 /**
- * A shared amount, such as bytes or streams. A holder can have at most as much as then remains free: the first can take
- * half, the next one a quarter.
+ * A shared quota, such as of bytes or streams. No holder may take more than it leaves free, so the first can take half
+ * and the next a quarter.
  */
 export class SharedQuota {
   readonly max: number
@@ -24,7 +24,7 @@ export class SharedQuota {
     return this.#rejected
   }
 
-  /** Returns what the holder has, and the current maximum for it. */
+  /** Returns a holder's current usage and limit. */
   shareOf(holder: string): { readonly held: number; readonly most: number } {
     const held = this.#held.get(holder) ?? 0
     return { held, most: Math.floor((this.max - this.#used + held) / 2) }

@@ -2,7 +2,7 @@ import { readFileSync, unwatchFile, watchFile } from 'node:fs'
 import type { Logger } from 'pino'
 import type { TlsFiles } from './limits.ts'
 
-/** The certificate and key of a TLS server as PEM texts. */
+/** A TLS server's certificate and key in PEM format. */
 export interface Pem {
   readonly cert: Buffer
   readonly key: Buffer

@@ -1,6 +1,6 @@
 import type { Server } from 'node:http'
 
-/** Calls `act` every `ms` milliseconds while the server listens. Without a start, there also is no `close` event. */
+/** Calls `act` every `ms` milliseconds while the server listens. A server that never starts never emits `close`. */
 export function whileListening(server: Server, ms: number, act: () => void): void {
   server.once('listening', () => {
     const timer = setInterval(act, ms).unref()

@@ -9,8 +9,8 @@ import type { Ruleset } from '../../evaluation/ruleset/ruleset.ts'
 const namedMax = 20
 
 /**
- * Returns a hint for each stored flag and segment with an error. Nodes reject such writes, but separated nodes can
- * accept changes that contradict each other, such as the deletion of a segment and a new flag that uses it.
+ * Returns a hint for each stored flag or segment that has an error. Nodes reject invalid writes, but partitioned nodes
+ * can accept conflicting ones, such as deleting a segment and creating a flag that uses it.
  */
 export function invalidFlagHints(ruleset: Ruleset, isSeen: (scope: Scope) => boolean): readonly string[] {
   const hasIssues = ruleset.size().faults > 0

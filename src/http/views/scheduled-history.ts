@@ -13,7 +13,7 @@ export interface Period {
   readonly toMs: number
 }
 
-/** The instants of current definitions. To find those of 20,000 flags takes half a second. */
+/** Caches each current definition's scheduled times, because finding them for 20,000 flags takes half a second. */
 const instantsOf = new WeakMap<Flag | Segment, readonly ScheduledInstant[]>()
 
 /** Adds the scheduled changes of a period to its entries. The writes that scheduled them can be older. */

@@ -23,7 +23,7 @@ export function selectionOf({ keys, prefix, tag }: Selection): Selection | undef
   return keys === undefined && prefix === undefined && tag === undefined ? undefined : { keys, prefix, tag }
 }
 
-/** Returns a function that tests the key of a flag. */
+/** Returns a test for whether a flag key is in the selection. */
 export function selects(
   ruleset: Pick<Ruleset, 'flag'>,
   namespace: string,

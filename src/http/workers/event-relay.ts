@@ -17,8 +17,8 @@ interface Reader {
 }
 
 /**
- * Writes the events of the main thread to the clients of a worker: see `RelayedStreams`. A change arrives for thousands
- * of streams together, so the writes take turns with evaluations.
+ * Writes the main thread's events to a worker's clients (see `RelayedStreams`). A change reaches thousands of streams
+ * at once, so the writes are interleaved with evaluations.
  */
 export class EventRelay {
   readonly #onReady: (id: number) => void

@@ -5,7 +5,7 @@ import { streamBacklogBytesMax } from '../../base/limits.ts'
 import { isShared } from '../stream/backlog.ts'
 import { onClose } from '../transport/on-close.ts'
 
-/** The header with which the main thread names a stream to the worker that has proxied its request. */
+/** The header in which the main thread tells the proxying worker a stream's ID. */
 export const streamIdHeader = 'flags-relayed-stream'
 
 /** What the main thread has written to the streams of one worker in a turn of the event loop. */
@@ -45,7 +45,7 @@ export class RelayedStreams {
     }
   }
 
-  /** Returns where to write the events of a response that has not begun: without workers, to the response. */
+  /** Returns the destination for a new response's events. Without workers, that is the response itself. */
   readonly sinkOf = (response: Writable): Writable => {
     if (!this.#hasWorkers || !hasConnection(response)) return response
     const id = ++this.#lastId

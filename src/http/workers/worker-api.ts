@@ -20,7 +20,7 @@ declare module 'fastify' {
   }
 }
 
-/** The interface of the main thread for evaluation workers (docs/decisions/035). */
+/** What the main thread offers to evaluation workers (docs/decisions/035). */
 export interface WorkerApi {
   readonly streams: Pick<RelayedStreams, 'connect'>
   /** Returns the holder of a key that was accepted before. Returns null if it is unknown or has a rate limit. */

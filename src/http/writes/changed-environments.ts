@@ -21,8 +21,8 @@ export function noteChanges(request: FastifyRequest, changes: readonly ResourceC
 }
 
 /**
- * Adds the header `Flags-Environments` to the responses of writes that ask for it: the environments in which programs
- * can get other values, also by inheritance and segments. `Flags-Changed` names the flags of a small write.
+ * Adds the `Flags-Environments` header to writes that ask for it. It lists the environments where applications may get
+ * different values, including through inheritance and segments. For a small write, `Flags-Changed` lists the flags.
  * Covers all routes that are registered later.
  */
 export function reportChangedEnvironments(app: App, ruleset: Ruleset): void {

@@ -20,7 +20,7 @@ interface Timeouts {
 /** The requests that write. */
 const writes = new WeakMap<FastifyRequest, Timeouts>()
 
-/** Marks a request as a write, also if it changes nothing at this node. Returns the listeners for its timeouts. */
+/** Marks a request as a write, even if it changes nothing on this node. Returns the listeners for its timeouts. */
 export function noteWrite(request: FastifyRequest): Pick<AckRequest, 'onTimeout' | 'onLacking' | 'onTurnEnded'> {
   const timeouts = writes.getOrInsertComputed(request, () => ({}))
   return {
@@ -35,7 +35,7 @@ export function hasMissedPeers(request: FastifyRequest): boolean {
 }
 
 /**
- * Warns after a write that known nodes may not have, because their programs still receive the former state. Covers all
+ * Warns if a write may not have reached all known nodes, whose applications would still get the old state. Covers all
  * routes that are registered later.
  */
 export function warnOfReplication(app: App, node: Pick<NodeView, 'fencedPeers' | 'id' | 'isolated' | 'members'>): void {

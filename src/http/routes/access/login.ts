@@ -10,8 +10,8 @@ const cookie = 'flags-login'
 const daySeconds = 24 * 60 * 60
 
 /**
- * Adds `/login`, with which the web page stays logged in after a reload. Only this route reads the cookie, so other
- * sites cannot send requests with the rights of the user.
+ * Adds `/login`, which keeps the dashboard logged in across reloads. No other route reads the cookie, so other sites
+ * cannot forge requests on the user's behalf.
  */
 export function loginRoute(app: App, { callers }: Pick<RouteServices, 'callers'>): void {
   const logins = callers?.logins

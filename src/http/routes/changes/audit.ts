@@ -130,9 +130,7 @@ export function auditRoutes(app: App, { catalog, reads }: Pick<RouteServices, 'c
   })
 }
 
-/**
- * Returns the period of a page. Pages are complete periods, so that each scheduled change appears on one of them.
- */
+/** Returns the period that a page covers. Periods leave no gaps, so every scheduled change appears on some page. */
 function periodOf(
   { from = 0, to = nodeTime.wallMs(), cursor }: z.infer<typeof auditQuery>,
   nextCursor?: string,

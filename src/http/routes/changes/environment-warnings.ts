@@ -9,8 +9,8 @@ interface Place {
 }
 
 /**
- * Warns in the header `Flags-Warning` if a protection or freeze applies to less than its name suggests: to no flag
- * after a typo, or not to the same environment of other namespaces. `all` are those in force. `init` prevents both.
+ * Adds a `Flags-Warning` if a protection or freeze covers less than its name suggests: no flags because of a typo, or
+ * not the same environment in other namespaces. `all` lists the active ones. `init` prevents both mistakes.
  */
 export function warnOfOthers(
   reply: FastifyReply,

@@ -38,7 +38,7 @@ const receiptQuery = z.strictObject({
   version: z.string().min(1).optional().describe('The ETag of the flag after a change. Default: the current version'),
 })
 
-/** Adds `GET /flags/:key/reach`, which returns the nodes and clients that evaluate with a version of a flag. */
+/** Adds `GET /flags/:key/reach`, which reports the nodes and clients that are using a version of a flag. */
 export function receiptRoute(
   app: App,
   {

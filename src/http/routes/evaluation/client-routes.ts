@@ -6,7 +6,7 @@ import { featuresRoute } from './features.ts'
 import { ofrepFlagRoutes } from './ofrep.ts'
 import { ofrepAllFlagsRoutes } from './ofrep-all-flags.ts'
 
-/** The routes of the core that Fastify, the fast path and the workers serve. */
+/** The core routes that Fastify, the fast path and the workers all serve. */
 export const clientRoutes: readonly ClientRoute[] = [
   evaluateByGetRoute,
   evaluateRoute,

@@ -5,7 +5,7 @@ import { scopeQuery } from '../../schemas.ts'
 
 const confirmation = z.strictObject({ confirm: z.string().describe('The text of the event') })
 
-/** The route at which clients answer a `confirm` event: they have applied all events before it. */
+/** Clients call this route in reply to a `confirm` event, once they have applied all earlier events. */
 export const confirmRoute: ClientRoute<unknown, z.infer<typeof confirmation>> = {
   method: 'POST',
   url: '/stream',

@@ -135,7 +135,7 @@ function compareEnvironments(
   return { environment: scope.environment, differsIn }
 }
 
-/** Adds `POST /evaluate/batch`. Each request of a batch has its own response or problem. */
+/** Adds `POST /evaluate/batch`. Each item gets its own result or error. */
 export function batchRoute(app: App, services: ClientServices): void {
   app.route({
     method: 'POST',

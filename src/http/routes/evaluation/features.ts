@@ -28,7 +28,7 @@ const format: BulkFormat = {
   textOf: ({ key }, { value }) => (value === true ? JSON.stringify(key) : undefined),
 }
 
-/** The route for the sorted keys of the boolean flags that are on for a context. */
+/** Lists the sorted keys of the boolean flags that are on for a context. */
 export const featuresRoute: ClientRoute<z.infer<typeof featuresQuery>> = {
   method: 'GET',
   url: '/features',

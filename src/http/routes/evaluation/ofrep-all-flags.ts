@@ -31,7 +31,7 @@ const route = {
   handle: evaluateAllFlags,
 } as const
 
-/** The routes of the OpenFeature Remote Evaluation Protocol 0.3 for many flags. */
+/** The bulk evaluation routes of the OpenFeature Remote Evaluation Protocol 0.3. */
 export const ofrepAllFlagsRoutes: readonly ClientRoute<BulkQuery>[] = [
   {
     ...route,
@@ -104,10 +104,7 @@ function evaluateNow(
   return evaluateFlags(flags, { request: bulk, format: ofrepFormat(bulk), envelope, meter }, respond)
 }
 
-/**
- * Returns the root and the question in the parameter `flagConfigEtag`. Clients send it as in the event, or as an entity
- * tag.
- */
+/** Parses the root hash and confirmation request in `flagConfigEtag`. Clients send it verbatim or as an ETag. */
 function eventIn(flagConfigEtag: string): ReturnType<typeof questionIn> {
   return questionIn(flagConfigEtag.replace(/^(?:W\/)?"(.*)"$/, '$1'))
 }

@@ -15,7 +15,7 @@ interface Exported {
   readonly catalog: Pick<Catalog, 'ruleset'>
 }
 
-/** Warns in the header `Flags-Warning` if an import of the exported document would not restore all flags. */
+/** Adds a `Flags-Warning` if importing the exported document would not restore all flags. */
 export function warnOfExport(reply: FastifyReply, { namespace, at, newer, node, catalog }: Exported): void {
   const { namespaces, environments } = reply.request.permissions
   const differsByNamespace = reply.request.caller?.scopes !== undefined

@@ -16,7 +16,7 @@ import { flagWriteRoutes } from './flag-writes.ts'
 import { createAndDeleteRoutes } from './resource-writes.ts'
 import { rolloutRoute } from './rollout.ts'
 
-/** Characters of a search, far more than people type. */
+/** The maximum length of a search, far more than anyone types. */
 export const searchCharactersMax = 200
 
 const shownAs = key.optional().describe("Return this environment's settings")
