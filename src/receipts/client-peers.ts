@@ -5,7 +5,7 @@ import { splitBySize } from '../base/split-by-size.ts'
 import { type Inquiry, inquiry } from './inquiry.ts'
 import { readQuestion } from './stream-client.ts'
 
-/** Bytes of a question or response, which must fit a datagram. */
+/** The maximum bytes of an inquiry or response, which must fit in a datagram. */
 export const contentBytesMax = packetBytesMax - 100
 /** Time for the inquiries of a receipt. A client counts at several nodes if their responses take longer. */
 const inquiryMs = 600

@@ -18,7 +18,7 @@ export interface ClientDescription extends Scope {
   readonly address: string
 }
 
-/** A program that keeps flags in memory. */
+/** An application that keeps flags in memory. */
 export interface Client {
   readonly description: ClientDescription
   /** Monotonic time of the last contact. */

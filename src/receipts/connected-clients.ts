@@ -32,7 +32,7 @@ const overdueMs = 1_000
 /** Reports of a program that fit into a datagram. */
 const reportsMax = 128
 
-/** Shortens the name of a program or poller, which other nodes receive, and which can contain an address. */
+/** Hashes an application's or poller's name, which is sent to other nodes and can contain an address. */
 const digestOf = (name: string) => hash('sha256', name, 'base64url').slice(0, 10)
 
 /**

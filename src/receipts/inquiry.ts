@@ -4,8 +4,8 @@ const name = z.string().max(16)
 const wallMs = z.number()
 
 /**
- * What a node asks all nodes about a client, because a load balancer passes each request of the client to any of them.
- * Each node responds with a list of numbers.
+ * A question about a client that goes to all nodes, because a load balancer can send the client's requests to any of
+ * them. Each node responds with a list of numbers.
  */
 export const inquiry = z.union([
   // How many streams has this program opened since that time? For a client's own id: 1 if it was heard from since.

@@ -37,8 +37,8 @@ interface ReceiptDeps {
 }
 
 /**
- * Determines whether this node and its clients evaluate with a version or a later one, and whether the flag is on.
- * Clients have a moment to answer.
+ * Checks whether this node and its clients are using at least a given version, and whether the flag is on. Waits
+ * briefly for clients to confirm.
  */
 export async function receiptHere(
   { key, version, ...scope }: ReceiptQuestion,

@@ -6,7 +6,7 @@ import type { Client } from './client.ts'
 const idMin = 1e14
 const idMax = 1e14 + 2 ** 48 - 1
 
-/** The client of a stream, with the state of its question. Times are monotonic, except for `openedWallMs`. */
+/** A streaming client and the state of its confirmation request. Times are monotonic, except for `openedWallMs`. */
 export class StreamClient implements Client {
   /** A number, because a `Map` finds it faster than a text from a request. */
   readonly id = randomInt(idMin, idMax)
@@ -46,7 +46,7 @@ export class StreamClient implements Client {
   }
 }
 
-/** Returns the client, the time and the node in the text of a question. */
+/** Parses the client, time and node from a confirmation request. */
 export function readQuestion(text: string): {
   readonly id: number
   readonly askedMs: number
