@@ -11,7 +11,7 @@ interface Served {
   readonly reason?: string | undefined
 }
 
-/** Stores the variations that rollouts assign to users, and adds them to contexts as the attribute `assigned`. */
+/** Stores the variations that rollouts assign to users, and adds them to contexts as the `assigned` attribute. */
 export class Assignments {
   readonly #storage: AssignmentStorage
   /** Separates the clients of one page. */

@@ -13,7 +13,7 @@ const valuesMax = 200
 /** Usual names of times, such as `createdAt` and `signup_date`, for clients without the rules. */
 const timeName = /(?:[a-z]At|_at|[Dd]ate|[Tt]ime|[Tt]imestamp|[Ss]ince|[Uu]ntil)$/
 
-/** Returns a function that reports the attributes of a context that rules misread. For development only. */
+/** Returns a function that reports context attributes that rules would misread. For development only. */
 export function createAttributeCheck(source: ResultSource, report: (text: string) => void): (context: unknown) => void {
   let calls = 0
   let valuesLeft = 0

@@ -13,8 +13,8 @@ interface Result extends Pick<Evaluation, 'subjectMissing'> {
 const mistakesMax = 100
 
 /**
- * Makes a client print evaluations without the intended effect, each once. Replaces its methods, so that pages in
- * production have nothing of this. Call it only in development: bundlers then omit it.
+ * Makes a client warn, once each, about evaluations that will not work as intended. It patches the client's methods, so
+ * production builds carry none of this. Only call it in development, so that bundlers can drop it.
  */
 export function printMistakes(
   client: {

@@ -7,9 +7,8 @@ import { Session } from './session.ts'
 import { type Snapshot, SnapshotSource, snapshotFormat } from './snapshot-source.ts'
 
 /**
- * Evaluates flags with a ruleset that follows that of the nodes.
- *
- * `Flags` are the existing flags, as `flags-mesh types` writes them. Unknown keys then do not compile.
+ * Evaluates flags locally, and keeps its ruleset in sync with the cluster. Pass the types from `flags-mesh types` as
+ * `Flags` to turn unknown keys into compile errors.
  */
 export class FlagsClient<Flags extends FlagTypes<Flags> = AnyFlags> extends FlagReader<Flags> {
   /**

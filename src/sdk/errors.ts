@@ -1,4 +1,4 @@
-/** Errors between a client and its nodes. None of them stops evaluations. */
+/** Errors in a client's communication with its nodes. Evaluation keeps working through all of them. */
 export type ClientErrorCode =
   /** The client cannot reach a node, or the response breaks off. */
   | 'UNREACHABLE'

@@ -35,7 +35,7 @@ export function evaluable(evaluation: Evaluation, version = '', metadata?: FlagD
   }
 }
 
-/** Identifies a subject with a version of a flag. After a change, such as a new step, nodes can need it again. */
+/** Identifies a subject and flag version. After a change such as a new step, nodes may need the exposure again. */
 export function exposureName(
   flag: Omit<AskedResult['flag'], 'key'>,
   context: EvaluationContext,

@@ -6,7 +6,7 @@ export interface FlagType {
   readonly variation: string
 }
 
-/** The flags of a client without generated types. */
+/** The flag types of a client that does not use generated ones. */
 export type AnyFlags = Readonly<Record<string, { readonly value: Json; readonly variation: string }>>
 
 /** Flags by key. Accepts interfaces and type aliases. */
@@ -24,7 +24,7 @@ type Widened<Value> = Value extends boolean
       ? string
       : Value
 
-/** The type of the value with a fallback. If the flag can have any type, the fallback defines it. */
+/** The value's type when a fallback is given. For an untyped flag, the fallback determines it. */
 export type ValueWith<Value, Fallback> = Json extends Value ? Widened<Fallback> : Value
 
 /** The result of an evaluation. In addition to evaluation errors, it can report that the client has no ruleset yet. */

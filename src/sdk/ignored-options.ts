@@ -25,8 +25,9 @@ const known: Readonly<Record<keyof ClientOptions, 1>> = {
 const knownOfOnly: Readonly<Record<keyof FlagSelection, 1>> = { keys: 1, prefix: 1, tag: 1 }
 
 /**
- * Prints the options without an effect, such as misspelled ones, which no type checker reports in JavaScript. `without`
- * are the options that this client does not have. Call it only in development: bundlers then omit it from pages.
+ * Warns about options that have no effect, such as misspelled ones, which nothing catches in plain JavaScript.
+ * `without` lists the options that this client does not support. Only call it in development, so that bundlers can drop
+ * it.
  */
 export function warnOfIgnored(options: ClientOptions, without: readonly string[] = []): void {
   const ignored = [
@@ -38,7 +39,7 @@ export function warnOfIgnored(options: ClientOptions, without: readonly string[]
   if (ignored.length > 0) console.warn(`The flags client ignores unknown options: ${ignored.join(', ')}.`)
 }
 
-/** Prints the overrides without an effect, such as those with a misspelled variation. See `warnOfIgnored`. */
+/** Warns about overrides that have no effect, such as those with a misspelled variation. See `warnOfIgnored`. */
 export function warnOfOverrides(overrides: Overrides = {}, source: ResultSource): void {
   if (!source.hasRuleset) return
   const ignored = Object.entries(overrides).filter(([key]) => !source.find(key)?.evaluate({}, 0).forced)

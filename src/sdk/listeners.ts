@@ -2,7 +2,7 @@ import { FlagsClientError } from './errors.ts'
 
 type Listener<Args extends readonly unknown[]> = (...args: Args) => void
 
-/** Typed event listeners. An error in one affects neither the others nor the process. */
+/** Typed event listeners. A listener that throws affects neither the others nor the process. */
 export class Listeners<Events extends Readonly<Record<keyof Events, readonly unknown[]>>> {
   readonly #listeners: { [Name in keyof Events]?: Set<Listener<Events[Name]>> } = {}
   /** The failure of a listener since the last change. */

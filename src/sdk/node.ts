@@ -5,9 +5,9 @@ import type { RulesetCache } from './options.ts'
 export * from './index.ts'
 
 /**
- * Saves the last ruleset and pending events to a file. Replaces the whole file, so a crash leaves either the old or the
- * new one. Each client needs a file of its own. If two share one, the client that replaces the events of the other
- * emits `error`.
+ * Saves the last ruleset and pending events to a file. The file is replaced atomically, so a crash leaves either the
+ * old or the new version. Give each client its own file. If two share one, the client that overwrites the other's
+ * events emits `error`.
  */
 export function diskCache(path: string): RulesetCache {
   /** The state of the file after the last access of this client. */

@@ -11,7 +11,7 @@ import {
 import { ClientSource, isFatal, type ProviderClient } from './openfeature/client-source.ts'
 import type { ClientOptions } from './options.ts'
 
-/** The OpenFeature provider for browsers. Evaluates in the page, so a new context needs no request. */
+/** The OpenFeature provider for browsers. It evaluates locally, so changing the context needs no request. */
 export class FlagsMeshWebProvider implements Provider {
   readonly metadata = { name: 'flags-mesh' }
   readonly runsOn = 'client'

@@ -12,7 +12,7 @@ import type { FlagsClient } from './client.ts'
 import { ClientSource, isFatal } from './openfeature/client-source.ts'
 import type { ClientOptions } from './options.ts'
 
-/** The OpenFeature provider for servers. Evaluates in this process, with a ruleset that follows the mesh. */
+/** The OpenFeature provider for servers. It evaluates in process, and keeps its ruleset in sync with the cluster. */
 export class FlagsMeshProvider implements Provider {
   readonly metadata = { name: 'flags-mesh' }
   readonly runsOn = 'server'

@@ -5,7 +5,7 @@ import type { flagReferences } from '../evaluation/model/references.ts'
 import { type Assignments, flagIn, without } from './assignments.ts'
 import type { Evaluable } from './evaluable.ts'
 
-/** The caller passes the functions of the evaluation, so that `RemoteFlagsClient` loads none of them. */
+/** The evaluation functions are injected, so that `RemoteFlagsClient` does not have to load them. */
 export interface RememberingDeps {
   readonly compileSubject: typeof compileSubject
   readonly flagReferences: typeof flagReferences
@@ -14,8 +14,8 @@ export interface RememberingDeps {
 }
 
 /**
- * Returns the flag with stored variations in its contexts. A variation belongs to the subject that the rollout splits
- * by. So a rollout by workspace keeps it for all users of the workspace, and not for their other workspaces.
+ * Wraps a flag so that its contexts include the stored variations. A variation belongs to the subject that the rollout
+ * splits by: a rollout by workspace keeps it for everyone in that workspace, but not for their other workspaces.
  */
 export function remembering(deps: RememberingDeps, flag: Evaluable, key: string): Evaluable {
   const { assignments, targetingOf, flagReferences } = deps

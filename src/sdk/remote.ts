@@ -20,8 +20,8 @@ export interface RemoteOptions extends Omit<ClientOptions, 'private' | 'override
 }
 
 /**
- * Evaluates flags like `FlagsClient`, but on a node and for one user at a time. The rules stay there. For web pages.
- * Only `connect` and `setContext` use a context.
+ * A browser client that works like `FlagsClient`, except that a node evaluates the flags for one user at a time, so the
+ * rules never leave the server. Only `connect` and `setContext` use a context.
  */
 export class RemoteFlagsClient<Flags extends FlagTypes<Flags> = AnyFlags> extends FlagReader<Flags> {
   readonly #session: RemoteSession

@@ -4,7 +4,7 @@ import type { Listeners } from './listeners.ts'
 import type { ClientEvents, ClientStatus } from './reports/client-events.ts'
 import type { Reporter } from './reports/reporter.ts'
 
-/** The source of a client's answers. */
+/** Where a client gets its evaluation results. */
 export interface ResultSource {
   readonly listeners: Listeners<ClientEvents>
   readonly status: ClientStatus

@@ -17,7 +17,7 @@ import { checkRuleset, parseRuleset, type RulesetDocument } from './ruleset/rule
 /** Milliseconds until the next attempt to load a library. */
 const libraryRetryMs = 30_000
 
-/** Keeps a ruleset in sync with the nodes and answers from it. */
+/** Keeps a ruleset in sync with the nodes and evaluates flags from it. */
 export class Session extends Connection implements ResultSource {
   namespace = ''
   environment = ''

@@ -13,8 +13,7 @@ let hasWarned = false
 export const snapshotFormat = 1
 
 /**
- * The values of all flags for one subject, as JSON, for the page of this user or a support ticket. Contains nothing of
- * the context.
+ * All flag values for one user, as JSON to embed in a page or attach to a support ticket. It contains no context data.
  */
 export interface Snapshot {
   readonly format: number
@@ -27,7 +26,7 @@ export interface Snapshot {
   readonly flags: Readonly<Record<string, Evaluation>>
 }
 
-/** Answers from a snapshot, regardless of the context. */
+/** Serves results from a snapshot, regardless of the context. */
 export class SnapshotSource implements ResultSource {
   readonly listeners = new Listeners<ClientEvents>()
   readonly hasRuleset = true

@@ -5,8 +5,8 @@ import { type Snapshot, SnapshotSource } from './snapshot-source.ts'
 export type { Snapshot } from './snapshot-source.ts'
 
 /**
- * Answers from a snapshot like `FlagsClient.fromSnapshot`, but without the code for nodes and rules. For the page that
- * contains the snapshot. Contexts have no effect.
+ * Serves results from a snapshot embedded in a page. It works like `FlagsClient.fromSnapshot`, but leaves out the
+ * networking and rule engine. Contexts are ignored.
  */
 export class FlagsSnapshot<Flags extends FlagTypes<Flags> = AnyFlags> extends FlagReader<Flags> {
   /** Throws TypeError for an invalid snapshot. */

@@ -12,8 +12,8 @@ interface Storages {
 }
 
 /**
- * Opens the storages of the application, and passes the content that an earlier process has saved to `use`. Clients
- * load this module only with these options.
+ * Opens the application's storage, and passes whatever an earlier process saved to `use`. Clients only load this module
+ * if a storage option is set.
  */
 export async function openStorages(
   { cache, assignments, requestedScope, apiKey }: Settings,

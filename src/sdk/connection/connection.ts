@@ -18,7 +18,7 @@ const heardEveryMs = 40_000
 /** Maximum milliseconds by which a goodbye delays `close`. */
 const goodbyeMs = 1_000
 
-/** Keeps the content of a client in sync with the nodes and reports its status. Subclasses hold the content. */
+/** Keeps a client's flags in sync with the nodes and reports its status. Subclasses hold the flags. */
 export abstract class Connection implements Content {
   position: string | undefined
   readonly listeners = new Listeners<ClientEvents>()

@@ -24,7 +24,7 @@ export interface Content {
   prepare(text: string): Promise<() => void>
 }
 
-/** The status of a client according to its node. */
+/** A client's status as reported by its node. */
 export interface NodeState {
   readonly state: string
   readonly warning?: string | null
@@ -43,8 +43,8 @@ export interface FollowerDeps {
 }
 
 /**
- * Runs the steps of the plan in sequence until the client closes. Invariant: a response applies only while the client
- * has the content and the user that its node assumes.
+ * Runs the plan's steps one at a time until the client closes. Invariant: a response is only applied if the client
+ * still has the content and user that the node assumed.
  */
 export class Follower {
   readonly #deps: FollowerDeps

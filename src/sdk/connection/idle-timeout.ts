@@ -8,8 +8,8 @@ import { released } from './release-process.ts'
 const heldUpMs = 500
 
 /**
- * Aborts a request when its parent signal aborts or it makes no progress. `AbortSignal.any` keeps every request of a
- * long-lived signal in memory, and old platforms do not have it.
+ * Aborts a request when it stalls or its parent signal aborts. We avoid `AbortSignal.any`, which leaks every request
+ * made with a long-lived signal and is missing on older platforms.
  */
 export class IdleTimeout {
   readonly #controller = new AbortController()

@@ -207,7 +207,7 @@ export async function rejection(node: string, response: Response): Promise<Flags
   return new FlagsClientError('BUSY', message, Math.min(seconds * 1_000, retryMsMax))
 }
 
-/** Returns the detail of a problem document (RFC 9457) or of an error in OFREP, or '' for any other text. */
+/** Extracts the detail from an RFC 9457 problem or an OFREP error. Returns '' for any other body. */
 function detailOf(text: string): string {
   const { errorDetails, detail = errorDetails } = objectIn(text)
   return typeof detail === 'string' ? detail : ''

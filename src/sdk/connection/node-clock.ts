@@ -1,6 +1,6 @@
 /**
- * The time of the nodes, used for schedules, because the clock of a phone or a laptop can be off by hours. Responses
- * contain the time in whole seconds. If the local clock agrees with them, the offset stays 0.
+ * The cluster's time, which schedules use because a phone's or laptop's clock can be hours off. Responses give the time
+ * in whole seconds. If the local clock agrees with them, the offset stays 0.
  */
 export class NodeClock {
   #offsetMs = 0

@@ -67,9 +67,9 @@ export interface PlanOptions {
 }
 
 /**
- * Decides which node a client contacts, how and when. The state depends only on outcomes: it has no clock, no
- * randomness and no I/O of its own. After a node has failed, its clients spread over a second and over all other nodes,
- * so that none is overloaded.
+ * Decides which node a client contacts, how and when. It is a pure state machine driven by outcomes, with no clock,
+ * randomness or I/O of its own. When a node fails, its clients spread their reconnects over one second and across all
+ * other nodes, to avoid overloading any.
  */
 export class Plan {
   readonly #nodes = new Map<string, NodeNotes>()

@@ -36,13 +36,13 @@ export function releaseProcess(url: string): (() => void) | undefined {
   return () => channels.unsubscribe(sendHeaders, listener)
 }
 
-/** Clients that close, and send their reports, before the process ends because nothing is left to do. */
+/** The clients to close, flushing their reports, when the process is about to exit because it has no more work. */
 export const openClients = new Set<{ close(): unknown }>()
 process?.once?.('beforeExit', () => {
   for (const client of openClients) client.close()
 })
 
-/** Does the same for a timer. In browsers, timers are numbers and do not keep anything running. */
+/** Keeps a timer from holding a Node.js process open. Browser timers are plain numbers, and need nothing. */
 export function released<Timer>(timer: Timer): Timer {
   ;(timer as { unref?: () => void }).unref?.()
   return timer

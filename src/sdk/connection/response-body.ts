@@ -19,7 +19,7 @@ async function* read(reader: ReadableStreamDefaultReader<Uint8Array>): AsyncGene
   for (let next = await reader.read(); !next.done; next = await reader.read()) yield next.value
 }
 
-/** Returns the object in a JSON text, or an empty one for any other text. */
+/** Parses a JSON object. Returns an empty object for any other input. */
 export function objectIn(text: string): Readonly<Record<string, unknown>> {
   try {
     const value: unknown = JSON.parse(text)

@@ -33,10 +33,10 @@ export interface Signals {
 
 const staleMessage = 'No node responds, or the node is isolated. Flags keep their last known state.'
 
-/** The types that OpenFeature requests, with the names of `typeof`. */
+/** The value types that OpenFeature requests, named as `typeof` names them. */
 export type Kind = 'boolean' | 'string' | 'number' | 'object'
 
-/** The client of a provider: created from options, or an existing one, which the caller closes. */
+/** A provider's client. It is either created from options, or passed in, in which case the caller closes it. */
 export class ClientSource {
   readonly #given: ClientOptions | ProviderClient
   #client: ProviderClient | undefined

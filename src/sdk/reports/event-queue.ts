@@ -1,7 +1,7 @@
 import type { EvaluationContext } from '../../evaluation/model/model.ts'
 import { digitsOf } from '../../evaluation/model/values/whole-numbers.ts'
 
-/** An event of a subject, in the format of `POST /track`. */
+/** A user event in the format of `POST /track`. */
 export interface TrackedEvent {
   readonly event: string
   readonly context: EvaluationContext
@@ -25,7 +25,7 @@ export interface Events {
   readonly text: string
 }
 
-/** Events of subjects until a node accepts them. */
+/** Buffers user events until a node accepts them. */
 export class EventQueue {
   readonly #onDropped: (count: number) => void
   readonly #batches: Events[] = []

@@ -4,9 +4,9 @@ import { murmur32 } from '../../base/hashing/hash.ts'
 const places = 16_384
 
 /**
- * Remembers recent exposures, so that the client reports each once. Stores hashes of 64 bits in arrays of a fixed size,
- * because a job can serve millions of subjects. A new exposure replaces the one at its place, which is then reported
- * again. Nodes count it once.
+ * Remembers recent exposures, so that the client reports each once. A job can serve millions of subjects, so this
+ * stores 64-bit hashes in fixed-size arrays. A new exposure evicts the one in its slot, which may then be reported
+ * again. Nodes deduplicate it.
  */
 export class ExposureMemory {
   readonly #high = new Uint32Array(places)

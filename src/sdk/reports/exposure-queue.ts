@@ -17,7 +17,7 @@ interface PackedEvents extends Events {
   readonly shared: Uint32Array
 }
 
-/** Also takes exposures, as compact text, because millions can wait. */
+/** An event queue that also takes exposures. It stores them as compact strings, because millions can be pending. */
 export class ExposureQueue extends EventQueue {
   /** The beginnings of exposures as JSON, by the character that stands for them. */
   readonly #marked: string[] = []
@@ -41,7 +41,7 @@ export class ExposureQueue extends EventQueue {
     })
   }
 
-  /** Returns the character at the end of an event that stands for its beginning, if there is one. */
+  /** Returns the character that is appended to an event as a shorthand for its prefix, if there is one. */
   #markOf(beginning: string): string | undefined {
     const held = this.#marks.get(beginning)
     if (held !== undefined || this.#marked.length === marksMax) return held

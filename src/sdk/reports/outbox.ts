@@ -15,7 +15,7 @@ export interface OutboxDeps {
   readonly onRejected: (reason: FlagsClientError) => void
 }
 
-/** Sends reports to one route in sequence. Repeats each until a node accepts it. */
+/** Sends reports to one route in order, retrying each until a node accepts it. */
 export class Outbox {
   readonly #path: string
   readonly #deps: OutboxDeps

@@ -1,7 +1,7 @@
 import { ExposureMemory } from './exposure-memory.ts'
 import { ExposureQueue } from './exposure-queue.ts'
 
-/** The number of equal evaluations, in the format of `POST /usage`. */
+/** A count of identical evaluations, in the format of `POST /usage`. */
 export interface UsageCount {
   readonly flag: string
   /** '' if there is none, and `on (forced)` for an override. */
@@ -18,7 +18,7 @@ const keyCharactersMax = 128
 /** Maximum combinations of variation and reason per flag. */
 const countsMax = 100
 
-/** Counts evaluations until they are drained. Clients whose flags a node evaluates have none. */
+/** Counts evaluations until they are drained. Only clients that evaluate locally have one. */
 export class UsageTally {
   readonly exposures = new ExposureMemory()
 

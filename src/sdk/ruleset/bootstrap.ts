@@ -18,13 +18,13 @@ interface Percentage {
   readonly rollout_percentage?: number | undefined
 }
 
-/** A flag in which everything but the key can be missing, as in the files of `flags-mesh apply`. */
+/** A flag in which only the key is required, as in `flags-mesh apply` files. */
 export interface ShortFlag extends Partial<Omit<FlagDefinition, 'key' | 'environments'>>, Percentage {
   readonly key: string
   readonly environments?: Readonly<Record<string, EnvironmentSettings & Percentage>> | undefined
 }
 
-/** A ruleset, or flags as people write them. */
+/** A ruleset, or handwritten flag definitions. */
 export interface BootstrapDocument extends Omit<RulesetDocument, 'flags'> {
   readonly flags: readonly ShortFlag[]
 }
@@ -99,7 +99,7 @@ const answered: ReadonlySet<string> = new Set(['$schema', 'environment', 'warnin
 const unknownProperty = 'is not a known property'
 const noPercentage = 'must be a number'
 
-/** Yields the faults of properties that evaluations ignore or misread. */
+/** Yields an issue for each property that evaluation would ignore or misread. */
 function* misspelledIn(definition: object, names: object = flagNames, at = ''): Generator<InputIssue> {
   for (const [name, value] of Object.entries(definition)) {
     const path = at + name

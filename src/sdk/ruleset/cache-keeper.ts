@@ -33,8 +33,8 @@ export interface CacheDeps {
 }
 
 /**
- * Saves the content of a client and the reports that no node has confirmed. Imports nothing, because clients load it on
- * demand, and bundlers would split the shared code.
+ * Saves a client's flags and its unacknowledged reports. This module has no imports, because it is loaded on demand and
+ * bundlers would split any shared code into another chunk.
  */
 export class CacheKeeper {
   readonly #deps: CacheDeps

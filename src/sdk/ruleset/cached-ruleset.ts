@@ -3,8 +3,8 @@ import type { Settings } from '../options.ts'
 import type { SavedContent } from './cache-keeper.ts'
 
 /**
- * Returns the ruleset that an earlier process has saved. Throws an Error if it is for other options. Imports nothing,
- * like `CacheKeeper`.
+ * Returns the ruleset that an earlier process saved. Throws if it was saved with different options. Like `CacheKeeper`,
+ * this module has no imports.
  */
 export function readCached(saved: SavedContent, { namespace, environment, only }: Settings): SavedContent {
   const { served, only: held, ...ruleset } = saved

@@ -10,8 +10,8 @@ import { servingOnly } from './overrides.ts'
 import { isChange, type RulesetDocument, type VersionedFlag, type VersionedSegment } from './ruleset-document.ts'
 
 /**
- * The ruleset of a client. Compiles the definitions from a node on first use, with the same code as the node. The
- * required libraries must be loaded (load-libraries.ts).
+ * A client's ruleset. It compiles each definition on first use, with the same code as the nodes. The required libraries
+ * must already be loaded (load-libraries.ts).
  */
 export class LocalRuleset {
   readonly #flags = new Map<string, SentFlag>()

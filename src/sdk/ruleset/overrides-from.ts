@@ -1,8 +1,8 @@
 import type { Overrides } from '../options.ts'
 
 /**
- * Parses `?flags=new-checkout:on,limit:high`, the `search` of a location. Ignores other parameters. Invalid entries and
- * unknown flags have no effect.
+ * Parses overrides from a `location.search` such as `?flags=new-checkout:on,limit:high`. Other parameters, invalid
+ * entries and unknown flags are ignored.
  */
 export function overridesFrom(search: string): Overrides {
   const named = new URLSearchParams(search).get('flags')?.split(',') ?? []

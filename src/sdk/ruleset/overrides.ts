@@ -9,7 +9,7 @@ export function allowedOverrides({ overrides, environment }: Settings): Readonly
   return overrides && !isProduction(environment) ? new Map(Object.entries(overrides)) : undefined
 }
 
-/** Returns a flag that serves one variation for every context, also to the flags that depend on it. */
+/** Returns a flag that serves one variation to every context, even when another flag depends on it. */
 export function servingOnly(definition: VersionedFlag, variation: string): VersionedFlag {
   const { environments, experiment, overrides, prerequisites, rules, switchSchedule, ...shared } = definition
   return { ...shared, enabled: true, fallthrough: { variation } }
