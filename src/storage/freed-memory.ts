@@ -2,8 +2,8 @@
 const trimEveryMs = 60_000
 
 /**
- * Returns freed memory to the operating system once a minute. By default, glibc returns only the end of its heap. The
- * start of a node with 1,000 flags leaves gaps of 9 MB in it.
+ * Returns freed memory to the operating system once a minute. By default, glibc only trims the top of its heap, and
+ * starting a node with 1,000 flags leaves 9 MB of gaps below it.
  */
 export function returnFreedMemory(): void {
   // Also looks for the function after a minute, to keep it out of the start.

@@ -1,7 +1,7 @@
 import type { RegisterRecord } from '../crdt/register.ts'
 import type { NodeId, Recovered } from '../replica/ports.ts'
 
-/** The losses after the replacement of a damaged database. */
+/** What was lost when a damaged database was replaced. */
 export interface RescueReport {
   /** New path of the damaged file. */
   readonly moved: string

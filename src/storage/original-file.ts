@@ -6,8 +6,8 @@ const nonceBytes = 12
 const tagBytes = 16
 
 /**
- * A text file that has no readable content in a copy, such as a backup. The identity of the file is the key, so this
- * protects against accidents, not against people. An image of the whole disk has the same identities.
+ * A text file that becomes unreadable when copied, such as into a backup. The file's identity serves as the key, so
+ * this guards against accidents, not attackers. A full disk image preserves the identity.
  */
 export class OriginalFile {
   readonly #path: string
@@ -51,7 +51,7 @@ export class OriginalFile {
   }
 }
 
-/** The time of creation distinguishes files that had the same number one after the other. */
+/** The creation time distinguishes files that reuse an inode number. */
 async function keyOf(file: FileHandle): Promise<Buffer> {
   const { ino, birthtimeNs } = await file.stat({ bigint: true })
   return createHash('sha256').update(`${ino} ${birthtimeNs}`).digest()

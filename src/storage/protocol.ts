@@ -13,7 +13,7 @@ export interface StoreTask {
   readonly renames: boolean
 }
 
-/** Requests the storage thread to serve a directory on this port. */
+/** Asks the storage thread to serve a directory on this port. */
 export interface OpenRequest {
   readonly task: StoreTask
   readonly port: MessagePort

@@ -2,7 +2,7 @@ import { extname } from 'node:path'
 import { MessageChannel, type MessagePort, Worker } from 'node:worker_threads'
 import type { OpenRequest, StoreTask } from './protocol.ts'
 
-/** A thread for work that can wait for a disk. It ends with its last directory. */
+/** A thread for work that can block on the disk. It exits when its last directory closes. */
 export class StorageThread {
   // Uses the extension of this file: `.ts` in a checkout, `.js` in a package.
   readonly #worker = new Worker(new URL(`./worker${extname(import.meta.url)}`, import.meta.url))
