@@ -1,6 +1,6 @@
 import { copiedTextMax, translatedTextMax } from '../base/limits.ts'
 
-/** The characters of a translated flag, and those of each segment that it needs. */
+/** The length of a translated flag, and of each segment that it needs. */
 export interface FlagSize {
   readonly own: number
   readonly segments: readonly (readonly [key: string, characters: number])[]

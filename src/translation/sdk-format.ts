@@ -8,7 +8,7 @@ export type SegmentTexts = ReadonlyMap<string, string>
 
 export const noSegments: SegmentTexts = new Map()
 
-/** The translation of flags to the format of another server. An item is one translated flag. */
+/** Translates flags to a vendor's format. An item is one translated flag. */
 export interface SdkTranslator<Item> {
   /** The server, for messages. */
   readonly server: string
@@ -36,7 +36,7 @@ export interface TranslationSource extends ExportSource {
   segmentKeys(): readonly string[]
 }
 
-/** The format in which the SDKs of another server fetch flags. */
+/** The format in which a vendor's SDKs fetch flags. */
 export interface SdkFormat<Item = unknown> extends SdkTranslator<Item> {
   readonly name: Exclude<DocumentFormat, 'flags'>
   /** The algorithms of rollouts that it can express, the more common one first. */

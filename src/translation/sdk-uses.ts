@@ -14,7 +14,7 @@ import type { Translations } from './translations.ts'
 
 type Format = Exclude<DocumentFormat, 'flags'>
 
-/** The SDKs of one server in one environment. */
+/** One vendor's SDKs in one environment. */
 export interface Sdks extends Pick<SdkFormat, 'server' | 'algorithms'> {
   /** Returns how they differ from a flag. `definitions` has the flags and segments that it refers to. */
   readonly findMismatch: (flag: FlagDefinition, definitions: Existing) => Mismatch | undefined
@@ -24,7 +24,7 @@ export interface Sdks extends Pick<SdkFormat, 'server' | 'algorithms'> {
 const futureScopesMax = 20
 const futureScopeMs = 7 * 86_400_000
 
-/** The environments whose flags SDKs of other servers fetch, at any node. */
+/** Tracks which environments vendor SDKs fetch flags from, across all nodes. */
 export class SdkUses {
   readonly #keyUses: KeyUses
   readonly #translations: Translations

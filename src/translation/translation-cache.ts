@@ -18,8 +18,8 @@ interface Cached<Item> {
 }
 
 /**
- * Translates flags to the format of another server, once for all clients, and nothing before the first request. Keeps
- * each scope with a stream. Of the others, it keeps the most recently used ones with up to `flagsMax` flags in total.
+ * Translates flags to a vendor's format on first request, and shares the result between clients. Scopes with an open
+ * stream are always kept. Of the rest, the most recently used are kept, up to `flagsMax` flags in total.
  */
 export class TranslationCache<Item> {
   readonly #format: SdkTranslator<Item>

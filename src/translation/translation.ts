@@ -1,6 +1,6 @@
 import type { SegmentTexts } from './sdk-format.ts'
 
-/** The flags of a scope in the format of another server, at one time. */
+/** A snapshot of a scope's flags in a vendor's format. */
 export interface Translation<Item> {
   /** Identifies the namespace, the environment, the items and the segments. Equal on all nodes. */
   readonly state: string

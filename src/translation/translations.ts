@@ -3,7 +3,7 @@ import type { SdkFormat, SdkTranslator } from './sdk-format.ts'
 import type { TranslatedRuleset } from './translated-flags.ts'
 import { TranslationCache } from './translation-cache.ts'
 
-/** The flags in the formats of other servers, which all routes share. */
+/** The flags in each vendor's format, shared by all routes. */
 export interface Translations {
   /** In alphabetical order. */
   readonly formats: readonly SdkFormat[]
