@@ -31,6 +31,9 @@ const pages = [
   'docs/reference/impact.md',
   'docs/guides/agents.md',
   'docs/guides/experiments.md',
+  'docs/guides/holdouts.md',
+  'docs/guides/bandits.md',
+  'docs/reference/events.md',
 ]
 
 /** Commands for other machines, for packages, or for a state that the pages describe in words. */

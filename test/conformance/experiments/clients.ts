@@ -227,7 +227,7 @@ export const flagd: Connect = async (url, port = 0) => {
   }
 }
 
-/** One client for each row of the table in docs/guides/experiments.md, with the algorithm of its rollouts. */
+/** One client for each row of the table in docs/reference/events.md, with the algorithm of its rollouts. */
 export const rows: Readonly<Record<string, readonly [connect: Connect, algorithm?: string]>> = {
   'TypeScript, Python, Go and Java clients': [local],
   'TypeScript client snapshot': [snapshot],

@@ -4,7 +4,7 @@ import { expect, test } from 'vitest'
 import { startRealNode } from '../real-node.ts'
 import { freePort, rows } from './clients.ts'
 
-const documentation = readFileSync(new URL('../../../docs/guides/experiments.md', import.meta.url), 'utf8')
+const documentation = readFileSync(new URL('../../../docs/reference/events.md', import.meta.url), 'utf8')
 
 /** Returns what the documentation says about a client: the cells for exposures, events and usage. */
 function documented(client: string): string[] {
