@@ -2,7 +2,7 @@
 
 import fc from 'fast-check'
 import { afterEach, expect, test, vi } from 'vitest'
-import { changedParts } from '../../src/authoring/edits/parts.ts'
+import { diffParts } from '../../src/authoring/edits/parts.ts'
 import { FlagsError } from '../../src/base/errors.ts'
 import { runAtOnce } from '../../src/base/pauses/steps.ts'
 import type { DraftedChange } from '../../src/catalog/ports.ts'
@@ -109,13 +109,13 @@ async function undo({ catalog, ...node }: TestNode, key: string, choice: number)
   const entry = pick(history, choice)
   const held = catalog.flags.get(ns, key)
   const partsOf = (one: typeof entry) =>
-    changedParts(catalog.log.definitionBefore(one) as object | null, one.after as object | null)
+    diffParts(catalog.log.definitionBefore(one) as object | null, one.after as object | null)
   // A switch-off that only repeats the one before it is the same change.
   const earlier = catalog.flags.history(ns, key).slice(history.indexOf(entry))
   const first = earlier.find((one) => !one.stops?.length || partsOf(one).length > 0)
   const mayChange = new Set(partsOf(first?.stops?.length ? first : entry).map(({ path }) => path))
   await catalog.undo({ version: entry.version, kind: 'flag', key }, node)
-  const changed = changedParts(held ?? null, catalog.flags.get(ns, key) ?? null).map(({ path }) => path)
+  const changed = diffParts(held ?? null, catalog.flags.get(ns, key) ?? null).map(({ path }) => path)
   expect(changed.filter((path) => !mayChange.has(path))).toEqual([])
 }
 
@@ -154,7 +154,7 @@ async function change(node: TestNode, { key, choice, ...step }: Step, { kinds, b
     const entry = pick(flags.history(ns, key).concat(), choice)
     if (!entry?.after) return
     const { value } = await flags.rollback(ns, key, entry.version, node)
-    expect(changedParts(value as never, entry.after as never)).toEqual([])
+    expect(diffParts(value as never, entry.after as never)).toEqual([])
   }
 }
 

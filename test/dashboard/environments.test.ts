@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { environmentsAffected } from '../../src/authoring/edits/affected.ts'
+import { findAffectedEnvironments } from '../../src/authoring/edits/affected.ts'
 import { isProduction } from '../../src/base/production.ts'
 import { startEnvironment, unusedEnvironments, withScope } from '../../src/dashboard/state/environment-names.ts'
 import type { FlagDefinition } from '../../src/evaluation/model/model.ts'
@@ -29,12 +29,14 @@ test('a change affects the environments that inherit it, and no others', () => {
     environments: { staging: { enabled: false } },
   }
   const known = ['default', 'staging', 'production']
-  expect(environmentsAffected(flag, { ...flag, enabled: true }, known)).toEqual(['default', 'production'])
+  expect(findAffectedEnvironments(flag, { ...flag, enabled: true }, known)).toEqual(['default', 'production'])
   const staging = { ...flag, environments: { staging: { enabled: true } } }
-  expect(environmentsAffected(flag, staging, known)).toEqual(['staging'])
-  expect(environmentsAffected(flag, { ...flag, variations: { on: true, off: null } }, known)).toEqual(known)
-  expect(environmentsAffected(flag, { ...flag, variations: { ...flag.variations, spare: true } }, known)).toEqual([])
-  expect(environmentsAffected(flag, { ...flag, owner: 'payments' }, known)).toEqual([])
+  expect(findAffectedEnvironments(flag, staging, known)).toEqual(['staging'])
+  expect(findAffectedEnvironments(flag, { ...flag, variations: { on: true, off: null } }, known)).toEqual(known)
+  expect(findAffectedEnvironments(flag, { ...flag, variations: { ...flag.variations, spare: true } }, known)).toEqual(
+    [],
+  )
+  expect(findAffectedEnvironments(flag, { ...flag, owner: 'payments' }, known)).toEqual([])
 })
 
 test('the URL names the environment, and the namespace unless it is the default', () => {

@@ -1,4 +1,4 @@
-import { othersAfter } from '../../src/authoring/warnings/warnings.ts'
+import { overlayChanges } from '../../src/authoring/warnings/warnings.ts'
 import type { RegisterChange } from '../../src/base/register.ts'
 import { parseFlag, parseSegment } from '../../src/evaluation/compile/check/parse.ts'
 import type { Others } from '../../src/evaluation/model/dependents.ts'
@@ -26,7 +26,7 @@ export function stamped(writes: readonly RegisterChange[], at: string): Register
 /** Returns a namespace with these flags, for warnings. */
 export function othersIn(flags: readonly FlagDefinition[]): Others {
   const none = { flag: () => undefined, environments: new Map() }
-  return othersAfter(none, new Map(flags.map((flag) => [flag.key, flag])))
+  return overlayChanges(none, new Map(flags.map((flag) => [flag.key, flag])))
 }
 
 /** Returns the registers of a new flag. */

@@ -1,5 +1,5 @@
 import { pino } from 'pino'
-import { percentageOf } from '../../src/authoring/releases/plan.ts'
+import { sumPercentage } from '../../src/authoring/releases/plan.ts'
 import { FlagsError } from '../../src/base/errors.ts'
 import { below, sample } from '../../src/base/random.ts'
 import type { CatalogCore } from '../../src/catalog/catalog.ts'
@@ -38,7 +38,7 @@ const faultNames = [
 ] as FaultName[]
 const actor = { id: 'ada', name: 'ada', from: 'test' }
 
-const percentageIn = (flag: Flag) => percentageOf(rolloutIn(flag, 'default')?.weights ?? [], 'on')
+const percentageIn = (flag: Flag) => sumPercentage(rolloutIn(flag, 'default')?.weights ?? [], 'on')
 
 /** Releases with users and people at all nodes. Throws if a node takes a step that it may not take. */
 export class Releases {

@@ -10,11 +10,11 @@ import type {
 import { describeSegmentKey, parseOverrideKey } from '../../evaluation/model/override-keys.ts'
 import { flagReferences } from '../../evaluation/model/references.ts'
 import { sameJson } from '../../evaluation/model/values/same-json.ts'
-import { changedParts, partsOf, placeOf } from '../edits/parts.ts'
+import { diffParts, parsePartPath, splitIntoParts } from '../edits/parts.ts'
 import { listChangedFields } from './changed-fields.ts'
 import { experimentLines, serveLines, type TimeText } from './definition-text.ts'
 import { describeCondition, describeRule, joinPieces } from './describe-rule.ts'
-import { nameText, valueText } from './value-text.ts'
+import { formatName, formatValue } from './value-text.ts'
 
 /** A changed setting. Its lines contain everything that differs, so that people can approve what they read. */
 export interface ChangedSetting {
@@ -40,10 +40,10 @@ export function describeChanges(
   after: object | null,
   time: TimeText = storedTime,
 ): readonly ChangedSetting[] {
-  const left = partsOf(before)
-  const right = partsOf(after)
-  return changedParts(before, after).map(({ path, ...own }) => {
-    const { environment, name } = placeOf(path)
+  const left = splitIntoParts(before)
+  const right = splitIntoParts(after)
+  return diffParts(before, after).map(({ path, ...own }) => {
+    const { environment, name } = parsePartPath(path)
     // Null is a setting that an environment did not have, although it could inherit one now.
     const inherits = (value: unknown, top: unknown) =>
       environment !== undefined && value === undefined && top !== undefined
@@ -53,7 +53,7 @@ export function describeChanges(
       before: inheritsBefore ? left.get(name) : (own.before ?? undefined),
       after: inheritsAfter ? right.get(name) : own.after,
     }
-    const { removed, added } = linesOf(name, values.before, values.after, time)
+    const { removed, added } = diffLines(name, values.before, values.after, time)
     const marked = (lines: readonly string[], isInherited: boolean) =>
       isInherited ? lines.map((line) => `${line} (inherited)`) : lines
     return { path, environment, name, removed: marked(removed, inheritsBefore), added: marked(added, inheritsAfter) }
@@ -61,7 +61,7 @@ export function describeChanges(
 }
 
 /** Joins the lines of a changed setting: `enabled: false -> true`. */
-export function changeText({ path, removed, added }: ChangedSetting): string {
+export function formatChange({ path, removed, added }: ChangedSetting): string {
   return `${path}: ${removed.join('; ') || 'nothing'} -> ${added.join('; ') || 'nothing'}`
 }
 
@@ -71,7 +71,7 @@ interface Lines {
 }
 
 /** Returns the lines that differ, or all of them if only their order does. */
-function linesOf(name: string, before: unknown, after: unknown, time: TimeText): Lines {
+function diffLines(name: string, before: unknown, after: unknown, time: TimeText): Lines {
   let lines: Lines
   try {
     lines = name === 'rules' ? changedRules(before, after, time) : changedLines(name, before, after, time)
@@ -86,7 +86,7 @@ function linesOf(name: string, before: unknown, after: unknown, time: TimeText):
     const all = changedLines(name, before, undefined, time).removed
     if (all.length > 0) return { removed: all, added: all }
   }
-  const json = (value: unknown) => (value === undefined ? [] : [valueText(value)])
+  const json = (value: unknown) => (value === undefined ? [] : [formatValue(value)])
   return { removed: json(before), added: json(after) }
 }
 
@@ -104,7 +104,8 @@ function describeRepointing(before: unknown, after: unknown): Lines | undefined 
 }
 
 function changedLines(name: string, before: unknown, after: unknown, time: TimeText): Lines {
-  const texts = (value: unknown, former: unknown) => (value === undefined ? [] : textsOf(name, value, former, time))
+  const texts = (value: unknown, former: unknown) =>
+    value === undefined ? [] : describeSetting(name, value, former, time)
   const left = texts(before, after)
   const right = texts(after, before)
   const wasThere = new Set(left)
@@ -116,13 +117,13 @@ function changedLines(name: string, before: unknown, after: unknown, time: TimeT
 function describeVariations(variations: object, others: object = {}): readonly string[] {
   const otherValues = new Map(Object.entries(others))
   return Object.entries(variations).flatMap(([name, value]) =>
-    listChangedFields(value, otherValues.get(name), nameText(name)).flatMap(({ path, before }) =>
-      before === undefined ? [] : `${path}: ${valueText(before)}`,
+    listChangedFields(value, otherValues.get(name), formatName(name)).flatMap(({ path, before }) =>
+      before === undefined ? [] : `${path}: ${formatValue(before)}`,
     ),
   )
 }
 
-function textsOf(name: string, value: unknown, former: unknown, time: TimeText): readonly string[] {
+function describeSetting(name: string, value: unknown, former: unknown, time: TimeText): readonly string[] {
   switch (name) {
     case 'switchSchedule':
       return (value as readonly SwitchStep[]).map(({ at, enabled }) => `${time(at)}: ${enabled ? 'on' : 'off'}`)
@@ -137,24 +138,24 @@ function textsOf(name: string, value: unknown, former: unknown, time: TimeText):
     case 'overrides':
       return Object.entries(value as Overrides).flatMap(([attribute, variations]) =>
         Object.entries(variations).map(
-          ([one, variation]) => `${nameText(attribute)} ${valueText(one)}: ${nameText(variation)}`,
+          ([one, variation]) => `${formatName(attribute)} ${formatValue(one)}: ${formatName(variation)}`,
         ),
       )
     case 'variations':
       return describeVariations(value as object, former as object | undefined)
     case 'metadata':
-      return Object.entries(value as object).map(([one, content]) => `${nameText(one)}: ${valueText(content)}`)
+      return Object.entries(value as object).map(([one, content]) => `${formatName(one)}: ${formatValue(content)}`)
     case 'experiment':
       return experimentLines(value as Experiment)
     case 'prerequisites':
       return (value as readonly Prerequisite[]).map(
         ({ flag, variations, enabled }) =>
-          `${valueText(flag)} serves ${variations.map(nameText).join(' or ')}${enabled ? ' and is on' : ''}`,
+          `${formatValue(flag)} serves ${variations.map(formatName).join(' or ')}${enabled ? ' and is on' : ''}`,
       )
     case 'offVariation':
-      return [nameText(value as string)]
+      return [formatName(value as string)]
     default:
-      return Array.isArray(value) && value.length > 0 ? value.map(valueText) : [valueText(value)]
+      return Array.isArray(value) && value.length > 0 ? value.map(formatValue) : [formatValue(value)]
   }
 }
 

@@ -3,11 +3,11 @@ import { bucketsCount } from '../../evaluation/model/names.ts'
 import { toSharedKey } from '../../evaluation/model/override-keys.ts'
 import { weightsOf } from '../../evaluation/model/served.ts'
 import type { TimeText } from './definition-text.ts'
-import { bucketingText, restText, serveLines } from './definition-text.ts'
+import { describeBucketing, describeOtherProperties, serveLines } from './definition-text.ts'
 import { operatorWords } from './operator-words.ts'
-import { percentText, subjectsText } from './settings-text.ts'
-import { nameText, valueText } from './value-text.ts'
-import { capitalized, counted } from './words.ts'
+import { describeSubjects, formatPercent } from './settings-text.ts'
+import { formatName, formatValue } from './value-text.ts'
+import { capitalize, pluralize } from './words.ts'
 
 /** A part of a sentence. The dashboard highlights everything except plain words. */
 export interface Piece {
@@ -46,13 +46,13 @@ export function describeRule(rule: Rule, style: SentenceStyle, former?: Rule): r
   const when = describeCondition(condition, style, former?.if)
   const served = [...words('serve'), ...describeServe(serve, style)]
   if (isOverview(style)) return [...words('If'), ...when, ...served]
-  const note = description === undefined ? '' : `(${valueText(description)})`
+  const note = description === undefined ? '' : `(${formatValue(description)})`
   return [
-    ...words(id === undefined ? 'if' : `${nameText(id)}: if`),
+    ...words(id === undefined ? 'if' : `${formatName(id)}: if`),
     ...when,
     ...words(','),
     ...served,
-    ...words(note + restText(rest)),
+    ...words(note + describeOtherProperties(rest)),
   ]
 }
 
@@ -84,8 +84,8 @@ export function describeCondition(condition: Condition, style: SentenceStyle, fo
     const { below, ...bucketing } = condition.bucket
     return [
       ...words('in the first'),
-      highlight(percentText(below)),
-      ...words(isOverview(style) ? '' : bucketingText(bucketing)),
+      highlight(formatPercent(below)),
+      ...words(isOverview(style) ? '' : describeBucketing(bucketing)),
     ]
   }
   if ('during' in condition) return [...words('during'), highlight(describeWindow(condition.during, style))]
@@ -126,17 +126,22 @@ function describeComparison(
     const shown = values.slice(0, valuesMax).map(describe)
     return [subject, ...words(describeOperator(op, values.length)), ...shown, ...words(more), ...words(cased)]
   }
-  const known = new Set(values.length > valuesMax && Array.isArray(former) ? former.map(valueText) : [])
+  const known = new Set(values.length > valuesMax && Array.isArray(former) ? former.map(formatValue) : [])
   const own = values.map(describe).flatMap((piece) => (known.has(piece.text) ? [] : [[piece]]))
   const kept = values.length - own.length
   if (kept > 0) own.push(words(`${kept} unchanged ${kept === 1 ? 'value' : 'values'}`))
-  return [subject, ...words(describeOperator(op)), ...separate(own, ','), ...words(cased + restText(rest))]
+  return [
+    subject,
+    ...words(describeOperator(op)),
+    ...separate(own, ','),
+    ...words(cased + describeOtherProperties(rest)),
+  ]
 }
 
 /** Returns an operator's wording for this number of values. */
 export function describeOperator(op: string, values = 1): string {
   if (op === 'eq' && values > 1) return operatorWords.in
-  return Object.hasOwn(operatorWords, op) ? operatorWords[op as keyof typeof operatorWords] : nameText(op)
+  return Object.hasOwn(operatorWords, op) ? operatorWords[op as keyof typeof operatorWords] : formatName(op)
 }
 
 /** Returns the name that people see for an attribute. */
@@ -145,23 +150,23 @@ export function subjectName(attribute: string): string {
 }
 
 function describeName(kind: Piece['kind'], name: string, style: SentenceStyle): Piece {
-  if (!isOverview(style)) return { kind, text: nameText(name) }
+  if (!isOverview(style)) return { kind, text: formatName(name) }
   return { kind, text: kind === 'name' ? subjectName(name) : name }
 }
 
 function describeValue(value: unknown, style: SentenceStyle): Piece {
   if (isOverview(style) && typeof value === 'string') return highlight(value)
-  const text = valueText(value)
+  const text = formatValue(value)
   return highlight(isOverview(style) && text.length > jsonCharactersMax ? `${text.slice(0, jsonCharactersMax)}…` : text)
 }
 
 function describeWindow(window: TimeWindow, style: SentenceStyle): string {
   const shown = isOverview(style)
-    ? { from: '00:00', to: '24:00', ...window, days: window.days?.map(capitalized) }
+    ? { from: '00:00', to: '24:00', ...window, days: window.days?.map(capitalize) }
     : window
   const { days, from, to, timeZone, ...rest } = shown
   const hours = from === undefined && to === undefined ? '' : ` ${from ?? ''}–${to ?? ''}`
-  return `${days?.join(', ') ?? 'every day'}${hours} ${nameText(timeZone ?? 'UTC')}${restText(rest)}`
+  return `${days?.join(', ') ?? 'every day'}${hours} ${formatName(timeZone ?? 'UTC')}${describeOtherProperties(rest)}`
 }
 
 /** Returns what a rule or a fallthrough serves. */
@@ -174,13 +179,13 @@ export function describeServe(serve: Serve | undefined, style: SentenceStyle): r
   const { schedule = [], coverage, bucketBy = 'targetingKey' } = serve.rollout
   const weights = weightsOf(serve, atMs)
   const whole = weights.find(({ weight }) => weight === bucketsCount)
-  const shares = weights.map((share) => [...words(percentText(share.weight)), ...describeServe(share, style)])
+  const shares = weights.map((share) => [...words(formatPercent(share.weight)), ...describeServe(share, style)])
   const attributes = [bucketBy].flat().map((name) => [describeName('name', name, style)])
   const steps = schedule.filter(({ at }) => Date.parse(at) > atMs).length
   return [
     ...(whole ? describeServe(whole, style) : separate(shares, 'and')),
-    ...words(coverage === undefined ? '' : `for ${percentText(coverage)} of ${subjectsText(serve)}`),
+    ...words(coverage === undefined ? '' : `for ${formatPercent(coverage)} of ${describeSubjects(serve)}`),
     ...(String(bucketBy) === 'targetingKey' ? [] : [...words('split by'), ...separate(attributes, 'or')]),
-    ...words(steps > 0 ? `with ${counted(steps, 'scheduled step')}` : ''),
+    ...words(steps > 0 ? `with ${pluralize(steps, 'scheduled step')}` : ''),
   ]
 }

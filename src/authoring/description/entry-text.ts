@@ -7,7 +7,7 @@ import { type LoggedStop, loggedStopTexts } from '../../evaluation/model/stop.ts
 import type { TimeText } from './definition-text.ts'
 import { describeSettings } from './settings-text.ts'
 import { summarizeChanges } from './summarize-changes.ts'
-import { counted } from './words.ts'
+import { pluralize } from './words.ts'
 
 /** The fields of an audit log entry that say what happened. */
 export interface LoggedChange {
@@ -58,7 +58,7 @@ export function proposalVerb(entry: LoggedChange): string {
 }
 
 /** Names the flags and segments that a proposal changes: `pay and 2 more`. Undefined if the entry lacks them. */
-export function proposedKeys({ before, after }: LoggedChange): string | undefined {
+export function describeProposedKeys({ before, after }: LoggedChange): string | undefined {
   const { changes = [] } = (after ?? before ?? {}) as LoggedProposal
   return firstNames(listChangedKeys(changes), 1) || undefined
 }
@@ -70,15 +70,15 @@ export function listChangedKeys(changes: readonly { readonly key: string }[]): r
 }
 
 /** Returns the environment whose protection, freeze or existence an entry changes, or undefined for other entries. */
-export function environmentOfEntry({ kind, namespace, key }: LoggedChange): string | undefined {
+export function findEntryEnvironment({ kind, namespace, key }: LoggedChange): string | undefined {
   // The key of a setting of a namespace is that namespace.
   return (kind === 'protection' || kind === 'environment') && namespace ? key : undefined
 }
 
 /** Returns a sentence such as `production now requires 1 approval`, or undefined for other kinds of entries. */
-export function environmentSentence(entry: LoggedChange, time: TimeText): string | undefined {
+export function describeEnvironmentEntry(entry: LoggedChange, time: TimeText): string | undefined {
   if (entry.kind !== 'protection' && entry.kind !== 'environment') return undefined
-  const environment = environmentOfEntry(entry)
+  const environment = findEntryEnvironment(entry)
   const home = entry.namespace === allNamespaces ? 'all namespaces' : entry.namespace
   const place = home === 'default' ? environment : `${environment} in ${home}`
   if (entry.kind === 'environment') return `Environment ${place} ${changeVerb(entry)}`
@@ -87,14 +87,14 @@ export function environmentSentence(entry: LoggedChange, time: TimeText): string
   if (environment === undefined)
     return `New keys in ${entry.key} ${keyPattern === undefined ? 'need no pattern' : `must match ${keyPattern}`}`
   if (frozen) return `${place} is frozen from ${time(frozen.from)} until ${time(frozen.until)}`
-  if (approvals !== undefined) return `${place} now requires ${counted(approvals, 'approval')}`
+  if (approvals !== undefined) return `${place} now requires ${pluralize(approvals, 'approval')}`
   const former = (entry.before ?? {}) as Protection
   if (former.frozen) return `${place} is no longer frozen`
   return former.approvals === undefined ? `A restriction of ${place} ended` : `${place} no longer requires approval`
 }
 
 /** Describes what a scheduled step changed in each environment. Empty for other entries. */
-export function scheduledSentences(entry: LoggedChange & { readonly version: string; readonly at: string }) {
+export function describeScheduledEntry(entry: LoggedChange & { readonly version: string; readonly at: string }) {
   if (entry.kind !== 'flag' || entry.version !== entry.beforeVersion || !entry.after) return []
   const flag = entry.after as FlagDefinition
   const atMs = Date.parse(entry.at)
@@ -105,7 +105,7 @@ export function scheduledSentences(entry: LoggedChange & { readonly version: str
 }
 
 /** Summarizes an entry's stops and its changes per environment, such as `[qa] Switch: on → off`. */
-export function entrySummaries(
+export function summarizeEntryChanges(
   entry: LoggedChange & {
     readonly version: string
     readonly at: string
@@ -115,13 +115,13 @@ export function entrySummaries(
 ): readonly string[] {
   const { before, after, at, stops } = entry
   if (entry.kind === 'proposal') {
-    const keys = proposedKeys(entry)
+    const keys = describeProposedKeys(entry)
     return [`Proposal ${keys ? `for ${keys} ` : ''}${proposalVerb(entry)}`]
   }
-  const sentence = environmentSentence(entry, time)
+  const sentence = describeEnvironmentEntry(entry, time)
   if (sentence !== undefined) return [sentence]
   const changes = before && after ? summarizeChanges(before, after, { atMs: Date.parse(at), time }) : []
-  const byEnvironment = Map.groupBy([...changes, ...scheduledSentences(entry)], ({ environment }) => environment)
+  const byEnvironment = Map.groupBy([...changes, ...describeScheduledEntry(entry)], ({ environment }) => environment)
   const summaries = [...byEnvironment].map(
     ([environment, own]) => `${environment ? `[${environment}] ` : ''}${own.map(({ summary }) => summary).join('. ')}`,
   )

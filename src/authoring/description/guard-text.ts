@@ -1,12 +1,12 @@
 import type { Guard, MetricGuard } from '../../evaluation/model/model.ts'
-import { nameText } from './value-text.ts'
+import { formatName } from './value-text.ts'
 
 /** Describes a guard: `pause if error events increase by more than 20%`. */
 export function describeGuard(guard: Guard | MetricGuard): string {
   if ('query' in guard) return `turn off if ${formatMetricGuard(guard)}`
   const { event, better = 'down', worseBy, then: action } = guard
   const direction = better === 'down' ? 'increase' : 'decrease'
-  return `${action === 'off' ? 'turn off' : 'pause'} if ${nameText(event)} events ${direction}${toleranceText(worseBy)}`
+  return `${action === 'off' ? 'turn off' : 'pause'} if ${formatName(event)} events ${direction}${toleranceText(worseBy)}`
 }
 
 /** Returns the condition as `--stop-if` takes it. */

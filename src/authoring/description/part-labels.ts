@@ -24,7 +24,7 @@ export function fallthroughLabel(flag: FlagDefinition, environment = 'default'):
  * Separates the flag or segment from a path in a file or a batch, such as `flags[0].rules[1]` or `flags["a.b"].rules`.
  * `resource` names it by its position or its key: `flag 1 of the file`, or `the flag a.b`.
  */
-export function withoutResource(path: string): {
+export function splitResourcePath(path: string): {
   readonly resource?: string
   readonly key?: string | undefined
   readonly rest: string
@@ -37,14 +37,17 @@ export function withoutResource(path: string): {
 }
 
 /** Separates the environment from a path such as `environments.qa.rules[1]` or `environments["eu.prod"].rules`. */
-export function withoutEnvironment(path: string): { readonly environment: string | undefined; readonly rest: string } {
+export function splitEnvironmentPath(path: string): {
+  readonly environment: string | undefined
+  readonly rest: string
+} {
   const [, plain, quoted, rest = path] = /^environments(?:\.([\w$-]+)|\["([^"]*)"\])\.(.*)$/.exec(path) ?? []
   return { environment: plain ?? quoted, rest }
 }
 
 /** Returns the label of the part that a path is in: `Rule 2` for `environments.qa.rules[1].if.values`. */
 export function pathLabel(path: string): string {
-  const { rest } = withoutEnvironment(path)
+  const { rest } = splitEnvironmentPath(path)
   const [, part = '', index] = /^(\w+)(?:\[(\d+)\])?/.exec(rest) ?? []
   // The values of JSON variations have fields of their own.
   if (part === 'variations' && rest !== part) return `Variation ${rest.replace(/^variations\.?/, '')}`

@@ -1,10 +1,10 @@
 import type { FlagDefinition } from '../../evaluation/model/model.ts'
 import { parseOverrideKey } from '../../evaluation/model/override-keys.ts'
 import { stepsMs } from '../../evaluation/model/served.ts'
-import { environmentsAffected } from '../edits/affected.ts'
-import { environmentOfEntry } from './entry-text.ts'
+import { findAffectedEnvironments } from '../edits/affected.ts'
+import { findEntryEnvironment } from './entry-text.ts'
 
-type LoggedWrite = Parameters<typeof environmentOfEntry>[0] & {
+type LoggedWrite = Parameters<typeof findEntryEnvironment>[0] & {
   readonly at: string
   readonly version: string
   readonly beforeVersion?: string | null
@@ -15,9 +15,9 @@ type LoggedWrite = Parameters<typeof environmentOfEntry>[0] & {
 export function reachesEnvironment(entry: LoggedWrite, environment: string): boolean {
   const { kind, before, after, stops = [] } = entry
   if (kind === 'segment') return (parseOverrideKey(entry.key)?.environment ?? environment) === environment
-  if (kind !== 'flag') return environmentOfEntry(entry) === environment
+  if (kind !== 'flag') return findEntryEnvironment(entry) === environment
   if (!before || !after || stops.some((stop) => stop.environment === environment)) return true
   const [was, is] = [before, after] as unknown as [FlagDefinition, FlagDefinition]
-  if (entry.version !== entry.beforeVersion) return environmentsAffected(was, is, [environment]).length > 0
+  if (entry.version !== entry.beforeVersion) return findAffectedEnvironments(was, is, [environment]).length > 0
   return stepsMs(is, environment).includes(Date.parse(entry.at))
 }

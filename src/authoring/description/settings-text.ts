@@ -5,8 +5,8 @@ import { pendingSteps } from '../../evaluation/model/pending-steps.ts'
 import { rolloutIn, servedIn, stepsMs } from '../../evaluation/model/served.ts'
 import { toPercent } from '../../evaluation/model/values/percentage.ts'
 import type { TimeText } from './definition-text.ts'
-import { waitText } from './wait-text.ts'
-import { counted } from './words.ts'
+import { describeWait } from './wait-text.ts'
+import { pluralize } from './words.ts'
 
 /** Maximum characters of a value in a summary. Longer ones have only the name of their variation. */
 const valueCharactersMax = 16
@@ -17,13 +17,13 @@ const valueCharactersMax = 16
  */
 export function describeSettings(flag: Flag, environment: string, atMs: number): string {
   if (!servedIn(flag, environment, atMs).enabled) return 'Off'
-  const { text, isShare } = audienceOf(flag, environment, atMs)
+  const { text, isShare } = summarizeAudience(flag, environment, atMs)
   return isShare ? `On for ${text}` : `On: ${text}`
 }
 
 /** Returns the summary of a flag that is on, for places that show its switch: `25%`, or `2 rules, then 25%`. */
 export function describeAudience(flag: Flag, environment: string, atMs: number): string {
-  return audienceOf(flag, environment, atMs).text
+  return summarizeAudience(flag, environment, atMs).text
 }
 
 /** Returns the time of the next scheduled step that changes the summary. */
@@ -39,7 +39,7 @@ export function describeNextStep(flag: Flag, environment: string, nowMs: number,
   const rollout = rolloutIn(flag, environment)
   const [next] = pendingSteps(rollout, nowMs)
   if (next && rollout?.waitingSteps && servedIn(flag, environment, nowMs).enabled)
-    return `${describeShares(flag, next.weights)} ${waitText(rollout.waitingSteps)}`
+    return `${describeShares(flag, next.weights)} ${describeWait(rollout.waitingSteps)}`
   const atMs = findNextChangeMs(flag, environment, nowMs)
   if (atMs === undefined) return undefined
   const was = servedIn(flag, environment, nowMs)
@@ -51,20 +51,20 @@ export function describeNextStep(flag: Flag, environment: string, nowMs: number,
 /** Describes weights: `25%` for on and off, `large (40)` for one variation, and `40% a, 60% b` for others. */
 export function describeShares(flag: Pick<Flag, 'variations'>, weights: readonly Weight[]): string {
   const share = shareOfOn(flag, weights)
-  if (share !== undefined) return percentText(share)
+  if (share !== undefined) return formatPercent(share)
   const served = weights.filter(({ weight }) => weight > 0)
   const [only] = served
-  if (only?.weight === bucketsCount) return variationText(flag, only.variation)
-  return served.map(({ variation, weight }) => `${percentText(weight)} ${variation}`).join(', ')
+  if (only?.weight === bucketsCount) return formatVariation(flag, only.variation)
+  return served.map(({ variation, weight }) => `${formatPercent(weight)} ${variation}`).join(', ')
 }
 
 /** Formats basis points: `25%`, `0.5%`. */
-export function percentText(basisPoints: number): string {
+export function formatPercent(basisPoints: number): string {
   return `${toPercent(basisPoints)}%`
 }
 
 /** Names what a percentage counts: `users`, or `companies` for a split by `company` or `companyId`. */
-export function subjectsText(serve: Serve | undefined): string {
+export function describeSubjects(serve: Serve | undefined): string {
   const [attribute = 'targetingKey'] = [serve && 'rollout' in serve ? (serve.rollout.bucketBy ?? []) : []].flat()
   if (attribute === 'targetingKey') return 'users'
   const [, noun] = /^([a-z]{3,}?)(?:[._-](?:id|key)|Id|ID|Key)?$/.exec(attribute) ?? []
@@ -73,7 +73,7 @@ export function subjectsText(serve: Serve | undefined): string {
 }
 
 /** `isShare` is true if the text only says how many users have the flag on. */
-function audienceOf(flag: Flag, environment: string, atMs: number) {
+function summarizeAudience(flag: Flag, environment: string, atMs: number) {
   const { fallthrough, rules = [], overrides = {}, prerequisites = [] } = settingsIn(flag, environment).targeting
   const { weights } = servedIn(flag, environment, atMs)
   const share = shareOfOn(flag, weights)
@@ -84,8 +84,8 @@ function audienceOf(flag: Flag, environment: string, atMs: number) {
   if (!first) return { text: rest, isShare: share !== undefined }
   // Lists have space for one number.
   const before = second
-    ? counted(prerequisites.length + targets + rules.length, 'condition')
-    : counted(first[1], first[0])
+    ? pluralize(prerequisites.length + targets + rules.length, 'condition')
+    : pluralize(first[1], first[0])
   return { text: `${before}, ${share === 0 ? 'otherwise off' : `then ${rest}`}`, isShare: false }
 }
 
@@ -95,7 +95,7 @@ function restText(flag: Flag, fallthrough: Serve | undefined, weights: readonly 
   const share = shareOfOn(flag, weights)
   if (share === bucketsCount) return 'everyone'
   if (share === 0) return 'no one'
-  const subjects = subjectsText(fallthrough)
+  const subjects = describeSubjects(fallthrough)
   const isSplit = weights.filter(({ weight }) => weight > 0).length > 1
   return describeShares(flag, weights) + (isSplit && subjects !== 'users' ? ` of ${subjects}` : '')
 }
@@ -108,7 +108,7 @@ function shareOfOn({ variations }: Pick<Flag, 'variations'>, weights: readonly W
 }
 
 /** Returns a variation's name, followed by its value if that is short. */
-export function variationText({ variations }: Pick<Flag, 'variations'>, name: string): string {
+export function formatVariation({ variations }: Pick<Flag, 'variations'>, name: string): string {
   const value = variations[name]
   const text = typeof value === 'object' || value === undefined ? '' : String(value)
   return text === '' || text === name || text.length > valueCharactersMax ? name : `${name} (${text})`

@@ -5,8 +5,8 @@ import { toPercent } from '../../evaluation/model/values/percentage.ts'
 import { describeCondition, describeOperator, joinPieces, subjectName } from './describe-rule.ts'
 import { pathLabel } from './part-labels.ts'
 
-/** Describes an evaluation step: `country (DE) is one of DE, AT`. Returns '' if `stepPlace` already says it all. */
-export function stepWords(step: Step): string {
+/** Describes an evaluation step: `country (DE) is one of DE, AT`. Returns '' if `locateStep` already says it all. */
+export function describeStep(step: Step): string {
   const { kind, subject = '', op, actual, expected, others = 0, details } = step
   const more = others > 0 ? ` and ${others} more` : ''
   const condition = (value: unknown) => joinPieces(describeCondition(value as Condition, { time: String }))
@@ -37,7 +37,7 @@ export function stepWords(step: Step): string {
  * Returns the part of the flag or the segment that a step belongs to: `Rule 2`. `all` are the steps of the evaluation,
  * which show whether anything precedes the fallthrough.
  */
-export function stepPlace({ at }: Step, all: readonly Step[]): string {
+export function locateStep({ at }: Step, all: readonly Step[]): string {
   const segment = /^segment:(.*?)\.(?:if|included|excluded)/.exec(at)?.[1]
   if (segment !== undefined) return `Segment ${toSharedKey(segment)}`
   const label = pathLabel(at)
@@ -48,9 +48,9 @@ export function stepPlace({ at }: Step, all: readonly Step[]): string {
 /** `user-7 is at 31.75%, within the first 35%.` */
 function rolloutWords(step: Step): string {
   const { subject = '', actual } = step
-  const bucket = bucketOf(step)
+  const bucket = readBucket(step)
   if (actual === undefined || Number.isNaN(bucket)) return missing(subject)
-  const [from, to] = rangeOf(step) ?? []
+  const [from, to] = findRange(step) ?? []
   const range = from === undefined ? '' : from === 0 ? `, within the first ${to}%` : `, between ${from}% and ${to}%`
   return `${shown(actual)} is at ${toPercent(bucket)}%${range}.`
 }
@@ -59,14 +59,14 @@ function missing(attribute: string): string {
   return `The ${attribute === 'targetingKey' ? 'user key' : attribute} is missing.`
 }
 
-function bucketOf({ details = '' }: Step): number {
+function readBucket({ details = '' }: Step): number {
   return Number(/^bucket ([\d.]+) of/.exec(details)?.[1] ?? Number.NaN)
 }
 
 /** Returns the percentages between which a rollout serves the same variation as to this user. */
-export function rangeOf(step: Step): readonly [number, number] | undefined {
+export function findRange(step: Step): readonly [number, number] | undefined {
   const ends = Array.isArray(step.expected) ? step.expected.map(Number) : []
-  const index = ends.findIndex((end) => bucketOf(step) < end)
+  const index = ends.findIndex((end) => readBucket(step) < end)
   return index < 0 ? undefined : [toPercent(ends[index - 1] ?? 0), toPercent(ends[index] as number)]
 }
 

@@ -10,15 +10,15 @@ import { bucketsCount } from '../../evaluation/model/names.ts'
 import { pendingSteps } from '../../evaluation/model/pending-steps.ts'
 import { servedIn, weightsOf } from '../../evaluation/model/served.ts'
 import { sameJson } from '../../evaluation/model/values/same-json.ts'
-import { partsOf } from '../edits/parts.ts'
+import { splitIntoParts } from '../edits/parts.ts'
 import { listMetricGuards } from '../releases/metric-guards.ts'
-import { serveLines, type TimeText, waitingStepsText, weightsText } from './definition-text.ts'
+import { describeWaitingSteps, describeWeights, serveLines, type TimeText } from './definition-text.ts'
 import { type ChangedSetting, describeChanges } from './describe-changes.ts'
 import { describeGuard } from './guard-text.ts'
 import { fallthroughLabel, partLabel } from './part-labels.ts'
 import { describeShares } from './settings-text.ts'
-import { nameText } from './value-text.ts'
-import { listed } from './words.ts'
+import { formatName } from './value-text.ts'
+import { joinWithAnd } from './words.ts'
 
 /** A changed setting in plain language. */
 export interface SummarizedChange extends ChangedSetting {
@@ -48,8 +48,8 @@ export function summarizeChanges(
   after: object | null,
   options: SummaryOptions,
 ): readonly SummarizedChange[] {
-  const left = partsOf(before)
-  const right = partsOf(after)
+  const left = splitIntoParts(before)
+  const right = splitIntoParts(after)
   return describeChanges(before, after, options.lineTime ?? options.time).map((stored) => {
     const { path, name, environment } = stored
     const change = name === 'enabled' ? withSwitchWords(stored) : stored
@@ -137,9 +137,9 @@ function experimentSentences(
   { isolate = String }: SummaryOptions,
 ) {
   if (!after) return ['Ended the experiment']
-  const events = isolate(listed(after.events.map(({ name }) => nameText(name))))
+  const events = isolate(joinWithAnd(after.events.map(({ name }) => formatName(name))))
   return [
-    `${before ? 'Changed the' : 'Started an'} experiment: it measures ${events}, compared with ${isolate(nameText(after.control))}`,
+    `${before ? 'Changed the' : 'Started an'} experiment: it measures ${events}, compared with ${isolate(formatName(after.control))}`,
   ]
 }
 
@@ -189,7 +189,7 @@ function waitingSentences(
 ): readonly string[] {
   // Metric guards get their own sentences.
   if (sameJson({ ...former?.waitingSteps, stopIf: null }, { ...next?.waitingSteps, stopIf: null })) return []
-  if (next?.waitingSteps) return [`Planned ${isolate(waitingStepsText(next.waitingSteps))}`]
+  if (next?.waitingSteps) return [`Planned ${isolate(describeWaitingSteps(next.waitingSteps))}`]
   const isComplete = sameJson(pendingSteps(former, atMs).at(-1)?.weights, next?.weights)
   return [isComplete ? 'Took the last step' : 'Canceled the remaining steps']
 }
@@ -208,8 +208,8 @@ function currentText(serve: Serve, atMs: number, time: TimeText): string {
   const weights = weightsOf(serve, atMs)
   const whole = weights.find(({ weight }) => weight === bucketsCount)
   const [, ...settings] = serveLines({ rollout }, time)
-  const automatic = bandit ? [`set by a bandit for ${nameText(bandit.event)}`] : []
-  return [whole ? nameText(whole.variation) : weightsText(weights), ...settings, ...automatic].join(', ')
+  const automatic = bandit ? [`set by a bandit for ${formatName(bandit.event)}`] : []
+  return [whole ? formatName(whole.variation) : describeWeights(weights), ...settings, ...automatic].join(', ')
 }
 
 function without<Item>(items: readonly Item[], others: readonly Item[]): readonly Item[] {

@@ -7,12 +7,14 @@ const escaped = (text: string) => text.replace(/./gsu, (one) => `\\u{${(one.code
  * Formats JSON so that different strings never look alike. It escapes invisible characters, and combining accents that
  * have a precomposed form.
  */
-export function valueText(value: unknown): string {
+export function formatValue(value: unknown): string {
   const text = (JSON.stringify(value) ?? 'nothing').replace(invisible, escaped)
   return text === text.normalize('NFC') ? text : text.replace(/\p{M}/gu, escaped)
 }
 
 /** Leaves a name unquoted unless it could be confused with the surrounding words. */
-export function nameText(name: string): string {
-  return /^[\p{L}\p{N}_$][\p{L}\p{N}_.:/@$+-]*$/u.test(name) && name === name.normalize('NFC') ? name : valueText(name)
+export function formatName(name: string): string {
+  return /^[\p{L}\p{N}_$][\p{L}\p{N}_.:/@$+-]*$/u.test(name) && name === name.normalize('NFC')
+    ? name
+    : formatValue(name)
 }

@@ -1,7 +1,7 @@
 import type { InputIssue } from '../../base/errors.ts'
 import { firstNames } from '../../base/text/list-text.ts'
-import { withoutEnvironment, withoutResource } from './part-labels.ts'
-import { capitalized, isSentence } from './words.ts'
+import { splitEnvironmentPath, splitResourcePath } from './part-labels.ts'
+import { capitalize, isSentence } from './words.ts'
 
 /** The names of the parts of a flag or segment, by their paths with positions from 1. The first match counts. */
 const nouns: readonly (readonly [path: RegExp, noun: string])[] = [
@@ -41,33 +41,33 @@ const ownSubject = /^(?:["\d]|(?:the|there|users|nothing) )/
 const placesNamed = 2
 
 /** Returns one line per distinct message, with the places where it applies. */
-export function warningTexts(warnings: readonly InputIssue[]): readonly string[] {
+export function formatWarnings(warnings: readonly InputIssue[]): readonly string[] {
   return [...Map.groupBy(warnings, ({ message }) => message)].map(([message, found]) => {
     const [path = '', ...others] = new Set(found.map(({ path }) => path))
-    const places = isSentence(message) ? [] : others.map(warningPlace)
+    const places = isSentence(message) ? [] : others.map(locateWarning)
     const also = places.length > 0 ? ` The same applies to ${firstNames(places, placesNamed)}.` : ''
-    return warningText({ path, message }) + also
+    return formatWarning({ path, message }) + also
   })
 }
 
 /** Returns a warning as a sentence for people: `Rule 2 in qa has no effect: rule 1 matches all users of this rule.` */
-export function warningText({ path, message }: InputIssue): string {
+export function formatWarning({ path, message }: InputIssue): string {
   if (isSentence(message)) return message
   const numbered = message.replaceAll(
     /\b(?:environments(?:\.[\w$-]{1,200}|\["[^"]{1,200}"\])\.)?rules\[(\d{1,5})\]/g,
     (_, index) => `rule ${Number(index) + 1}`,
   )
   const said = replacements.reduce((text, [found, words]) => text.replace(found, words), numbered)
-  const place = warningPlace(path)
+  const place = locateWarning(path)
   const sentence = place === '' ? said : `${place}${ownSubject.test(said) ? ':' : ''} ${said}`
-  const text = capitalized(sentence)
+  const text = capitalize(sentence)
   return /[.?]$/.test(text) ? text : `${text}.`
 }
 
 /** Names the part at a path: `rule 2 of the flag pay in qa` for `flags.pay.environments.qa.rules[1].if`. */
-export function warningPlace(path: string): string {
-  const { resource, rest: inResource } = withoutResource(path)
-  const { environment, rest } = withoutEnvironment(inResource)
+export function locateWarning(path: string): string {
+  const { resource, rest: inResource } = splitResourcePath(path)
+  const { environment, rest } = splitEnvironmentPath(inResource)
   const fromOne = rest.replaceAll(/\[(\d{1,9})\]/g, (_, index) => `[${Number(index) + 1}]`)
   const found = nouns.find(([pattern]) => pattern.test(fromOne))
   const noun = found ? fromOne.replace(...found) : rest && `the property ${rest}`

@@ -1,19 +1,19 @@
 /** `1 flag`, `1,204 flags` */
-export function counted(count: number, noun: string, plural = `${noun}s`): string {
+export function pluralize(count: number, noun: string, plural = `${noun}s`): string {
   return `${count.toLocaleString('en')} ${count === 1 ? noun : plural}`
 }
 
 /** `staging`, `staging and production`, `default, staging and production` */
-export function listed(names: readonly string[]): string {
+export function joinWithAnd(names: readonly string[]): string {
   return names.length < 2 ? (names[0] ?? '') : `${names.slice(0, -1).join(', ')} and ${names.at(-1)}`
 }
 
-export function capitalized(text: string): string {
+export function capitalize(text: string): string {
   return text.charAt(0).toUpperCase() + text.slice(1)
 }
 
 /** Returns `on for 25%` for `On for 25%`, within a sentence. */
-export function uncapitalized(text: string): string {
+export function uncapitalize(text: string): string {
   return text.charAt(0).toLowerCase() + text.slice(1)
 }
 
@@ -21,7 +21,7 @@ export function uncapitalized(text: string): string {
 const rightToLeft = /[\u0590-\u08ff\ufb1d-\ufdff\ufe70-\ufefc]|[\u{10800}-\u{10fff}\u{1e800}-\u{1efff}]/u
 
 /** Encloses right-to-left text in isolates, so that it does not reorder the sentence around it. */
-export function isolated(text: string): string {
+export function isolateBidi(text: string): string {
   return rightToLeft.test(text) ? `\u2068${text}\u2069` : text
 }
 

@@ -8,7 +8,7 @@ import { pickVariationsInEffect, restartsEvidence } from './variations-in-effect
 const shared = ['type', 'metadata', 'availableTo', 'experiment'] as const satisfies readonly (keyof FlagDefinition)[]
 
 /** Returns the `known` environments that a change affects, including those that inherit it from `default`. */
-export function environmentsAffected(
+export function findAffectedEnvironments(
   before: FlagDefinition,
   after: FlagDefinition,
   known: readonly string[],

@@ -1,4 +1,4 @@
-import { kindOfPatches } from './switch-patches.ts'
+import { classifyPatches } from './switch-patches.ts'
 
 /** These are slow even on a healthy node, so repeating them would only add load. */
 const bulkReads = /^\/(backup|export|audit\/(export|verify))$/
@@ -15,5 +15,5 @@ export function classifyRequest({ method, path, body }: ApiCall): 'read' | 'swit
   if (method === 'GET') return bulkReads.test(path) ? 'other' : 'read'
   if (method !== 'PATCH' || !/^\/flags(\/[^/]+)?$/.test(path) || typeof body !== 'string') return 'other'
   const patch = JSON.parse(body)
-  return kindOfPatches(path === '/flags' ? Object.values(patch) : [patch]) === 'switch-off' ? 'switch-off' : 'other'
+  return classifyPatches(path === '/flags' ? Object.values(patch) : [patch]) === 'switch-off' ? 'switch-off' : 'other'
 }

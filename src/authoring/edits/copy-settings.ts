@@ -14,8 +14,8 @@ export function withSettings<T extends FlagDefinition>(flag: T, from: string, to
   // An environment with its own switch does not inherit the schedule of `default`, and an empty one is invalid.
   const isSwitchSame = enabled === target.enabled && sameJson(switchSchedule, target.switchSchedule)
   const switches = { enabled, switchSchedule: switchSchedule.length > 0 ? switchSchedule : undefined }
-  const held = unlinkOverrides(targetingOf(target)) as Readonly<Record<string, unknown>>
-  const targeting = Object.entries(keepHashes(unlinkOverrides(targetingOf(source)), target.targeting)).filter(
+  const held = unlinkOverrides(completeTargeting(target)) as Readonly<Record<string, unknown>>
+  const targeting = Object.entries(keepHashes(unlinkOverrides(completeTargeting(source)), target.targeting)).filter(
     ([name, value]) => !sameJson(value, held[name]),
   )
   const prefix = to === 'default' ? '' : `environments.${to}.`
@@ -26,7 +26,7 @@ export function withSettings<T extends FlagDefinition>(flag: T, from: string, to
 }
 
 /** Returns the targeting with empty lists for missing ones, so that a copy inherits nothing. */
-export function targetingOf({ targeting }: EffectiveSettings) {
+export function completeTargeting({ targeting }: EffectiveSettings) {
   const { overrides = {}, rules = [], prerequisites = [], fallthrough, offVariation } = targeting
   return { overrides, rules, prerequisites, fallthrough, offVariation } satisfies Record<keyof Targeting, unknown>
 }
@@ -35,27 +35,31 @@ export function targetingOf({ targeting }: EffectiveSettings) {
 export function completeSettings(flag: FlagDefinition, environment: string): EnvironmentSettings {
   const settings = settingsIn(flag, environment)
   const { enabled, switchSchedule } = settings
-  return { enabled, switchSchedule: switchSchedule.length > 0 ? switchSchedule : undefined, ...targetingOf(settings) }
+  return {
+    enabled,
+    switchSchedule: switchSchedule.length > 0 ? switchSchedule : undefined,
+    ...completeTargeting(settings),
+  }
 }
 
 /** Returns an environment's former values of the targeting settings that `after` changes. */
 export function findReplacedTargeting(before: FlagDefinition, after: FlagDefinition, environment: string): Targeting {
-  const next: Readonly<Record<string, unknown>> = targetingOf(settingsIn(after, environment))
-  const former = Object.entries(targetingOf(settingsIn(before, environment)))
+  const next: Readonly<Record<string, unknown>> = completeTargeting(settingsIn(after, environment))
+  const former = Object.entries(completeTargeting(settingsIn(before, environment)))
   return Object.fromEntries(former.filter(([name, value]) => !sameJson(value, next[name])))
 }
 
 /** Copies the settings to an environment that may be new. */
-export function copied(flag: FlagDefinition, from: string, to: string, isNew: boolean): FlagDefinition {
+export function copyToEnvironment(flag: FlagDefinition, from: string, to: string, isNew: boolean): FlagDefinition {
   if (!isNew) return withSettings(flag, from, to)
-  return { ...flag, environments: { ...flag.environments, [to]: firstSettings(flag, from) } }
+  return { ...flag, environments: { ...flag.environments, [to]: createInitialSettings(flag, from) } }
 }
 
 /**
  * Returns a flag's initial settings in a new environment: a copy of `from`, or off. The flag gets its own switch there,
  * so that later changes to `default` do not turn it on.
  */
-export function firstSettings(flag: FlagDefinition, from: string | undefined): object {
+export function createInitialSettings(flag: FlagDefinition, from: string | undefined): object {
   // A former key is always on, and serves what its flag serves.
   if (from === undefined) return { enabled: renamedTo(flag) !== undefined }
   const { enabled, switchSchedule } = settingsIn(flag, from)

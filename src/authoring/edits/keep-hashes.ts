@@ -5,8 +5,8 @@ import { withoutUndefined } from '../../evaluation/model/values/well-formed.ts'
 /** Gives copied percentages the hash algorithm of those that they replace, so that users keep their variation. */
 export function keepHashes(copied: Targeting, replaced: Targeting): Targeting {
   function rehash(serve: Serve, rule?: Rule): Serve {
-    const rollout = rolloutOf(serve)
-    const former = rollout && predecessorIn(replaced, rollout, rule)
+    const rollout = findRollout(serve)
+    const former = rollout && findPredecessor(replaced, rollout, rule)
     if (!rollout || !former || (former.algorithm ?? 'flags') === (rollout.algorithm ?? 'flags')) return serve
     const fits = !needsOwnHash(rollout) && rollout.weights.every(({ weight }) => Number.isInteger(weight))
     if (!fits || !sameJson(rollout.bucketBy, former.bucketBy)) return serve
@@ -21,7 +21,7 @@ export function keepHashes(copied: Targeting, replaced: Targeting): Targeting {
   }
 }
 
-export function rolloutOf(serve: Serve | undefined): Rollout | undefined {
+export function findRollout(serve: Serve | undefined): Rollout | undefined {
   return serve && 'rollout' in serve ? serve.rollout : undefined
 }
 
@@ -31,13 +31,13 @@ export function needsOwnHash({ coverage, bucketBy }: Rollout): boolean {
 }
 
 /** Returns the stored percentage in the same place, or else any other of the environment. */
-export function predecessorIn(
+export function findPredecessor(
   { rules = [], fallthrough }: Targeting,
   rollout: Rollout,
   rule?: Rule,
 ): Rollout | undefined {
   const isSameRule = (held: Rule) => (rule?.id === undefined ? sameJson(held.if, rule?.if) : held.id === rule.id)
-  const inPlace = (rule ? rules.filter(isSameRule).map(({ serve }) => serve) : [fallthrough]).map(rolloutOf)
-  const others = [fallthrough, ...rules.map(({ serve }) => serve)].map(rolloutOf)
+  const inPlace = (rule ? rules.filter(isSameRule).map(({ serve }) => serve) : [fallthrough]).map(findRollout)
+  const others = [fallthrough, ...rules.map(({ serve }) => serve)].map(findRollout)
   return inPlace.find((held) => held && sameJson(held, rollout)) ?? [...inPlace, ...others].find(Boolean)
 }

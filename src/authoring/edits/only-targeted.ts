@@ -2,10 +2,10 @@ import { listFlagEnvironments, settingsIn } from '../../evaluation/model/effecti
 import type { FlagDefinition, Targeting } from '../../evaluation/model/model.ts'
 import { weightsOf } from '../../evaluation/model/served.ts'
 import { sameJson } from '../../evaluation/model/values/same-json.ts'
-import { percentageOf } from '../releases/plan.ts'
+import { sumPercentage } from '../releases/plan.ts'
 import { hasStepsLeft } from '../releases/states.ts'
-import { rolloutOf } from './keep-hashes.ts'
-import { withSettingsIn } from './with-settings.ts'
+import { findRollout } from './keep-hashes.ts'
+import { withEnvironmentSettings } from './with-settings.ts'
 
 /** Returns the default rule that leaves out every user whom no rule or target selects. */
 export function serveOthersOff(flag: FlagDefinition, environment: string): { readonly variation: string } | undefined {
@@ -17,9 +17,9 @@ export function serveOthersOff(flag: FlagDefinition, environment: string): { rea
 /** True if these rules and the default rule give every user this variation, now and later. */
 export function servesOnly(variation: string, { rules = [], fallthrough }: Targeting, nowMs: number): boolean {
   return [...rules.map(({ serve }) => serve), fallthrough].every((serve) => {
-    const rollout = rolloutOf(serve)
+    const rollout = findRollout(serve)
     if (rollout && (rollout.coverage !== undefined || hasStepsLeft(rollout, nowMs))) return false
-    return percentageOf(weightsOf(serve, nowMs), variation) === 100
+    return sumPercentage(weightsOf(serve, nowMs), variation) === 100
   })
 }
 
@@ -35,7 +35,7 @@ export function keepOthersOff(before: FlagDefinition, after: FlagDefinition, cur
     if (sameJson([former.rules, former.overrides], [rules, overrides])) return restored
     const leftOthersOff =
       sameJson(fallthrough, serveOthersOff(after, name)) && !sameJson(fallthrough, former.fallthrough)
-    return leftOthersOff ? withSettingsIn(restored, name, { fallthrough }) : restored
+    return leftOthersOff ? withEnvironmentSettings(restored, name, { fallthrough }) : restored
   }, before)
 }
 

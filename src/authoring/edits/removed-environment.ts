@@ -11,7 +11,7 @@ export interface RemovalEffect {
 }
 
 /** Returns what changes for an environment's applications once they fall back to `default`. */
-export function effectOfRemoval(flags: Iterable<FlagDefinition>, environment: string): RemovalEffect {
+export function previewRemoval(flags: Iterable<FlagDefinition>, environment: string): RemovalEffect {
   const switched: string[] = []
   const retargeted: string[] = []
   for (const flag of flags) {

@@ -1,7 +1,7 @@
 import type { Condition, FlagDefinition, Rule, SegmentDefinition, Targeting } from '../../evaluation/model/model.ts'
 import { toSharedKey } from '../../evaluation/model/override-keys.ts'
 import { sameJson } from '../../evaluation/model/values/same-json.ts'
-import { withSettingsIn } from './with-settings.ts'
+import { withEnvironmentSettings } from './with-settings.ts'
 
 type Repoint = (key: string) => string
 
@@ -30,6 +30,6 @@ export function unlinkFlag(flag: FlagDefinition, hasOwnRules: (environment: stri
     const { rules } = unlinkOverrides(own)
     if (sameJson(rules, own.rules)) return result
     const inherits = !hasOwnRules(name) && sameJson(rules, flag.rules)
-    return withSettingsIn(result, name, { rules: inherits ? undefined : rules })
+    return withEnvironmentSettings(result, name, { rules: inherits ? undefined : rules })
   }, flag)
 }

@@ -1,7 +1,7 @@
 import type { BucketCondition, Condition, Rollout, Rule, Targeting, Weight } from '../../evaluation/model/model.ts'
 import { withoutUndefined } from '../../evaluation/model/values/well-formed.ts'
 import { arrangeWeights } from './arrange-weights.ts'
-import { rolloutOf } from './keep-hashes.ts'
+import { findRollout } from './keep-hashes.ts'
 
 /** Returns the index of the rule with this ID or, failing that, this number from 1. Returns -1 if there is none. */
 export function findRuleIndex(rules: readonly Pick<Rule, 'id'>[], name: string): number {
@@ -20,7 +20,7 @@ export function findBucket(condition: Condition): BucketCondition | undefined {
  * everyone to 25% of one country takes the feature from nobody.
  */
 export function createSiblingRollout(weights: readonly Weight[], { rules = [], fallthrough }: Targeting): Rollout {
-  const sibling = [fallthrough, ...rules.map(({ serve }) => serve)].map(rolloutOf).find(Boolean)
+  const sibling = [fallthrough, ...rules.map(({ serve }) => serve)].map(findRollout).find(Boolean)
   const bucket = rules.map((rule) => findBucket(rule.if)).find(Boolean)
   const { algorithm, bucketBy, salt, buckets } = sibling ?? bucket ?? {}
   const arranged = arrangeWeights(weights, sibling?.weights ?? [])

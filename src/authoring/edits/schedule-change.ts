@@ -12,7 +12,7 @@ import { rolloutIn, servedIn, weightsOf } from '../../evaluation/model/served.ts
 import { sameJson } from '../../evaluation/model/values/same-json.ts'
 import { arrangeWeights } from './arrange-weights.ts'
 import { createSiblingRollout } from './rule-percentages.ts'
-import { withSettingsIn } from './with-settings.ts'
+import { withEnvironmentSettings } from './with-settings.ts'
 
 export interface ScheduledChange {
   readonly at: string
@@ -45,7 +45,7 @@ export function cancelChange(flag: FlagDefinition, environment: string, atMs: nu
   const isCanceled = ({ at }: { readonly at: string }) => Date.parse(at) === atMs
   const switches = switchSchedule.filter((step) => !isCanceled(step))
   const steps = rollout?.schedule?.filter((step) => !isCanceled(step)) ?? []
-  const rest = withSettingsIn(flag, environment, {
+  const rest = withEnvironmentSettings(flag, environment, {
     ...(switchSchedule.some(isCanceled) && toSwitchSettings(flag, environment, switches)),
     ...(rollout?.schedule?.some(isCanceled) && { fallthrough: toServe(rollout, steps) }),
   })
@@ -63,7 +63,7 @@ export function listChangeTimes(flag: FlagDefinition, environment: string, nowMs
 function scheduleSwitch(flag: FlagDefinition, environment: string, step: SwitchStep): FlagDefinition {
   if (servedIn(flag, environment, Date.parse(step.at)).enabled === step.enabled) return flag
   const steps = insertStep(settingsIn(flag, environment).switchSchedule, step)
-  return withSettingsIn(flag, environment, toSwitchSettings(flag, environment, steps))
+  return withEnvironmentSettings(flag, environment, toSwitchSettings(flag, environment, steps))
 }
 
 /** Without `enabled`, an environment with no steps would inherit those of `default`. */
@@ -94,7 +94,7 @@ function scheduleWeights(flag: FlagDefinition, environment: string, { at, weight
     return flag
   // Visitors without a user key get the last variation even at 0%, so "everyone" lists only one where it can.
   const step = { at, weights: curve === 'linear' || guards ? arranged : served }
-  return withSettingsIn(flag, environment, { fallthrough: toServe(rollout, insertStep(schedule, step)) })
+  return withEnvironmentSettings(flag, environment, { fallthrough: toServe(rollout, insertStep(schedule, step)) })
 }
 
 function toServe({ schedule: _, ...rollout }: Rollout, schedule: readonly ScheduleStep[]): Serve {

@@ -2,16 +2,16 @@ import { isObject } from '../../base/is-object.ts'
 import { defaultEnvironment } from '../../evaluation/model/effective-settings.ts'
 
 /** Returns the environments for which an unvalidated definition or patch sets `enabled` to this value. */
-export function environmentsSetting(body: unknown, enabled: boolean): readonly string[] {
-  return environmentsWhere(body, (settings) => settings.enabled === enabled)
+export function findSwitchedEnvironments(body: unknown, enabled: boolean): readonly string[] {
+  return filterEnvironments(body, (settings) => settings.enabled === enabled)
 }
 
 /** Returns where an unvalidated definition or patch turns the flag off, or cancels a schedule that could turn it on. */
-export function environmentsTurnedOff(body: unknown): readonly string[] {
-  return environmentsWhere(body, ({ enabled, switchSchedule }) => enabled === false || switchSchedule === null)
+export function findTurnedOffEnvironments(body: unknown): readonly string[] {
+  return filterEnvironments(body, ({ enabled, switchSchedule }) => enabled === false || switchSchedule === null)
 }
 
-export function environmentsWhere(
+export function filterEnvironments(
   body: unknown,
   matches: (settings: Record<string, unknown>) => boolean,
 ): readonly string[] {
@@ -24,8 +24,9 @@ export function environmentsWhere(
 }
 
 /** Classifies a write by its unvalidated merge patches. */
-export function kindOfPatches(patches: readonly unknown[]): 'change' | 'switch-off' | 'off-and-zero' {
-  if (patches.length === 0 || patches.some((patch) => environmentsSetting(patch, false).length === 0)) return 'change'
+export function classifyPatches(patches: readonly unknown[]): 'change' | 'switch-off' | 'off-and-zero' {
+  if (patches.length === 0 || patches.some((patch) => findSwitchedEnvironments(patch, false).length === 0))
+    return 'change'
   if (patches.every((patch) => onlyTurnsOff(patch, false))) return 'switch-off'
   return patches.every((patch) => onlyTurnsOff(patch, true)) ? 'off-and-zero' : 'change'
 }

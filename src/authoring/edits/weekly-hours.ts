@@ -10,7 +10,7 @@ export function isHoursRule({ id, if: condition }: Rule): boolean {
 }
 
 /** Returns the hours in which a flag follows its other rules, or undefined if it always does. */
-export function weeklyHours(rules: readonly Rule[] = []): TimeWindow | undefined {
+export function findWeeklyHours(rules: readonly Rule[] = []): TimeWindow | undefined {
   const condition = rules.find(({ id }) => id === hoursRule)?.if
   return condition && 'not' in condition && 'during' in condition.not ? condition.not.during : undefined
 }

@@ -3,7 +3,7 @@ import type { EnvironmentSettings, FlagDefinition } from '../../evaluation/model
 import { withoutUndefined } from '../../evaluation/model/values/well-formed.ts'
 
 /** Returns the flag with these settings in one environment. An undefined property removes that setting. */
-export function withSettingsIn(
+export function withEnvironmentSettings(
   flag: FlagDefinition,
   environment: string,
   settings: EnvironmentSettings,

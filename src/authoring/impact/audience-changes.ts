@@ -2,7 +2,7 @@ import { firstNames } from '../../base/text/list-text.ts'
 import type { Evaluation } from '../../evaluation/model/model.ts'
 import { sameJson } from '../../evaluation/model/values/same-json.ts'
 import { listChangedFields } from '../description/changed-fields.ts'
-import { valueText } from '../description/value-text.ts'
+import { formatValue } from '../description/value-text.ts'
 import { shorten } from '../description/words.ts'
 import type { Audience } from './audiences.ts'
 import { describeShare, describeVariation } from './describe-impact.ts'
@@ -55,7 +55,7 @@ function describeResult(outcomes: readonly Outcome[]): string {
 
 /** Returns undefined if the names of the variations say it all. */
 function compareValues(before: Evaluation, after: Evaluation): string | undefined {
-  const show = (value: unknown) => shorten(valueText(value), valueCharactersMax)
+  const show = (value: unknown) => shorten(formatValue(value), valueCharactersMax)
   const isObvious = ({ value, variation }: Evaluation) =>
     value === undefined || typeof value === 'boolean' || String(value) === variation
   if (sameJson(before.value, after.value)) return 'same value'

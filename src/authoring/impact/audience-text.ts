@@ -1,7 +1,7 @@
 import type { Condition, Json } from '../../evaluation/model/model.ts'
 import { toSharedKey } from '../../evaluation/model/override-keys.ts'
 import { describeCondition, describeOperator, joinPieces } from '../description/describe-rule.ts'
-import { nameText, valueText } from '../description/value-text.ts'
+import { formatName, formatValue } from '../description/value-text.ts'
 import { shorten } from '../description/words.ts'
 import { unfoldExpression } from './expressions.ts'
 import { type Comparison, type PlainOperator, toPlainOperator } from './plain-operator.ts'
@@ -28,7 +28,7 @@ export function phraseCondition(given: Condition): Phrase {
   const condition = unfold(given)
   if ('attribute' in condition) return phraseComparison(condition, toPlainOperator(condition))
   if ('not' in condition) return phraseOpposite(unfold(condition.not))
-  if ('segment' in condition) return { qualifier: `in segment ${nameText(toSharedKey(condition.segment))}` }
+  if ('segment' in condition) return { qualifier: `in segment ${formatName(toSharedKey(condition.segment))}` }
   if ('all' in condition || 'any' in condition) {
     const isAlternative = 'any' in condition
     const phrases = (isAlternative ? condition.any : condition.all).map(phraseCondition)
@@ -68,7 +68,7 @@ function phraseComparison({ attribute, values = [], caseInsensitive }: Compariso
   const words = describeOperator({ in: 'eq', notIn: 'neq' }[operator as string] ?? operator)
   if (isUser && words === 'is' && !caseInsensitive)
     return { users: `${values.length === 1 ? 'user' : 'users'} ${listNames(values, 'and')}` }
-  const subject = isUser ? 'the user ID' : nameText(attribute)
+  const subject = isUser ? 'the user ID' : formatName(attribute)
   if (operator === 'modulo') return { qualifier: `where ${subject} modulo ${values[0]} is ${values[1]}` }
   const names = listNames(values, operator === 'between' || operator === 'arrayContainsAll' ? 'and' : 'or')
   return { qualifier: ['where', subject, words, names, caseInsensitive && '(ignoring case)'].filter(Boolean).join(' ') }
@@ -77,7 +77,7 @@ function phraseComparison({ attribute, values = [], caseInsensitive }: Compariso
 function listNames(values: readonly Json[], conjunction: string): string {
   const shown = values.length > namesMax ? values.slice(0, namesMax - 2) : values
   const names = shown.map((value) =>
-    shorten(typeof value === 'string' ? nameText(value) : valueText(value), nameCharactersMax),
+    shorten(typeof value === 'string' ? formatName(value) : formatValue(value), nameCharactersMax),
   )
   const last = shown === values ? names.pop() : `${(values.length - shown.length).toLocaleString('en')} more`
   return names.length === 0 ? (last ?? '') : `${names.join(', ')} ${conjunction} ${last}`

@@ -1,5 +1,5 @@
 import { mapInSteps, type Steps } from '../../base/pauses/steps.ts'
-import { nameText } from '../description/value-text.ts'
+import { formatName } from '../description/value-text.ts'
 import { describeAudience, namesMax, phraseValues } from './audience-text.ts'
 import type { Budget } from './budget.ts'
 import type { Example, Outcome } from './examples.ts'
@@ -154,7 +154,7 @@ function widenLists(
 function nameAudience(needed: readonly Requirement[], { context, unusual }: Example, isExact: boolean): string {
   const phrases = needed.flatMap(({ trait, isException }) => (isException ? [] : trait.phrase))
   const name = describeAudience(phrases)
-  if (unusual !== undefined && Array.isArray(context[unusual])) return `${name} (if ${nameText(unusual)} is a list)`
+  if (unusual !== undefined && Array.isArray(context[unusual])) return `${name} (if ${formatName(unusual)} is a list)`
   if (!isExact) return `${name} (in some cases)`
   if (phrases.length > 0) return name
   return needed.length > 0 ? 'everyone else' : 'everyone'

@@ -5,7 +5,7 @@ import type { CompiledFlag } from '../../evaluation/compile/compiled-flag.ts'
 import { formatInstant } from '../../evaluation/compile/time/instant.ts'
 import type { Condition } from '../../evaluation/model/model.ts'
 import { withoutUndefined } from '../../evaluation/model/values/well-formed.ts'
-import { nameText } from '../description/value-text.ts'
+import { formatName } from '../description/value-text.ts'
 import { shorten } from '../description/words.ts'
 import { listAttributeTests, readAttributeName } from './attribute-tests.ts'
 import { listAudienceChanges } from './audience-changes.ts'
@@ -100,7 +100,7 @@ class FlagComparison {
       examples = examples.concat(found.examples)
       if (found.isComplete) continue
       const names = firstNames(
-        dimensions.map(({ name }) => nameText(name)),
+        dimensions.map(({ name }) => formatName(name)),
         5,
       )
       this.#gaps.add(

@@ -1,7 +1,7 @@
 import { firstNames } from '../../base/text/list-text.ts'
 import type { TimeText } from '../description/definition-text.ts'
-import { nameText } from '../description/value-text.ts'
-import { capitalized, counted, listed } from '../description/words.ts'
+import { formatName } from '../description/value-text.ts'
+import { capitalize, joinWithAnd, pluralize } from '../description/words.ts'
 import type { AudienceChange, Exception, Impact, ImpactChange, ImpactNote, ImpactPlace } from './impact.ts'
 
 /** An impact in words, for the dashboard, the CLI, chat messages and agents. */
@@ -38,9 +38,9 @@ export function describeImpact(impact: Impact, time: TimeText, sectionsMax = 30)
     complete && entries.length === 0
       ? `Nobody is affected, now or later${reason}.`
       : reason && `Some of this has no effect yet${reason}.`,
-    hidden > 0 && `Not shown: more changes to ${unlistedFlags ? 'about ' : ''}${counted(hidden, 'flag')}.`,
+    hidden > 0 && `Not shown: more changes to ${unlistedFlags ? 'about ' : ''}${pluralize(hidden, 'flag')}.`,
     uncheckedFlags &&
-      `The change is too large to check completely. Users of ${counted(uncheckedFlags, 'flag')} may be affected in other ways.`,
+      `The change is too large to check completely. Users of ${pluralize(uncheckedFlags, 'flag')} may be affected in other ways.`,
     !complete && entries.length === 0 && !uncheckedFlags && 'Could not work out who is affected.',
   ]
   return {
@@ -64,7 +64,7 @@ export function describeShare(share: number): string {
 }
 
 export function describeVariation(variation: string | null): string {
-  return variation === null ? "the application's default" : nameText(variation)
+  return variation === null ? "the application's default" : formatName(variation)
 }
 
 function groupPlaces<Entry extends ImpactPlace>(
@@ -73,7 +73,11 @@ function groupPlaces<Entry extends ImpactPlace>(
 ) {
   const places = group(entries, ({ namespace, key, environment }) => [namespace, key, environment]).map((own) => {
     const [{ namespace, key, environment }] = own
-    return { flag: nameText(namespace === 'default' ? key : `${namespace}/${key}`), environment, lines: describe(own) }
+    return {
+      flag: formatName(namespace === 'default' ? key : `${namespace}/${key}`),
+      environment,
+      lines: describe(own),
+    }
   })
   const flags = group(places, ({ flag, lines }) => [flag, lines]).map((own) => ({
     ...own[0],
@@ -92,7 +96,7 @@ function group<Item>(items: readonly Item[], identify: (item: Item) => unknown):
 }
 
 function listNames(names: readonly string[]): string {
-  return names.length > namesMax ? firstNames(names, namesMax - 1) : listed(names)
+  return names.length > namesMax ? firstNames(names, namesMax - 1) : joinWithAnd(names)
 }
 
 function describeEntries(entries: readonly (ImpactChange | ImpactNote)[], time: TimeText): ImpactSection['lines'] {
@@ -119,7 +123,7 @@ function describeEntries(entries: readonly (ImpactChange | ImpactNote)[], time: 
         changes.some((other) => other.until === at && other.audience === first.audience && other.to === first.to)
       const moves = describeRemoval(audience, own) ?? `${isTotal ? 'a total of ' : ''}${describeMoves(audience, own)}`
       const sentence = moves + describeExceptions({ ...first, except }, hasOwnLine)
-      return { effect, text: capitalized(`${period && `${period}, `}${sentence}.`) }
+      return { effect, text: capitalize(`${period && `${period}, `}${sentence}.`) }
     })
   })
   return [
@@ -132,7 +136,7 @@ function describeEntries(entries: readonly (ImpactChange | ImpactNote)[], time: 
 function describeRemoval(audience: string, changes: Group<AudienceChange>): string | undefined {
   if (changes.length < 2 || changes[0].result !== describeVariation(null) || changes[0].approximate) return undefined
   const former = changes.map(({ share, from }) => `${describeShare(share)} ${describeVariation(from)}`)
-  return `${audience} get${pickEnding(audience)} ${describeVariation(null)} instead of ${listed(former)}`
+  return `${audience} get${pickEnding(audience)} ${describeVariation(null)} instead of ${joinWithAnd(former)}`
 }
 
 /** Returns the ending of the verb that follows an audience. */
@@ -156,7 +160,7 @@ function describeMoves(audience: string, changes: Group<AudienceChange>): string
     first.result === `${describeShare(first.share)} ${describeVariation(first.to)}` ||
     changes.every(({ from, to }) => from === to || from === null || to === null)
   const result = first.result?.includes('%') ? first.result : `${first.result} for all of them`
-  return `${listed(moves)}${isResultObvious ? '' : ` (making it ${result})`}`
+  return `${joinWithAnd(moves)}${isResultObvious ? '' : ` (making it ${result})`}`
 }
 
 /** `ending` is `s` after a singular subject. */
@@ -185,5 +189,5 @@ function describeExceptions(
     return hasOwnLine(one) ? `${one.audience} (listed separately)` : one.audience
   })
   const rest = names.splice(exceptionsMax)
-  return `, except ${listed(rest.length > 0 ? [...names, counted(rest.length, 'other group')] : names)}`
+  return `, except ${joinWithAnd(rest.length > 0 ? [...names, pluralize(rest.length, 'other group')] : names)}`
 }

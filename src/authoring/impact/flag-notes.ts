@@ -5,7 +5,7 @@ import { pendingSteps } from '../../evaluation/model/pending-steps.ts'
 import { rolloutIn, servedIn } from '../../evaluation/model/served.ts'
 import { sameJson } from '../../evaluation/model/values/same-json.ts'
 import { describeShares } from '../description/settings-text.ts'
-import { listed } from '../description/words.ts'
+import { joinWithAnd } from '../description/words.ts'
 import { restartsEvidence } from '../edits/variations-in-effect.ts'
 import type { Note } from './impact.ts'
 import type { Sides } from './snapshot.ts'
@@ -56,5 +56,5 @@ function describeUndatedSteps(flag: FlagDefinition, environment: string, nowMs: 
   if (staysOff(flag, environment, nowMs)) return undefined
   if (rollout?.bandit) return 'shifts users to the best variation automatically'
   const steps = pendingSteps(rollout, nowMs).flatMap(({ at, weights }) => (at ? [] : describeShares(flag, weights)))
-  return steps.length > 0 ? `advances to ${listed(steps)} automatically` : undefined
+  return steps.length > 0 ? `advances to ${joinWithAnd(steps)} automatically` : undefined
 }

@@ -4,7 +4,7 @@ import { toUserSet } from '../../evaluation/compile/conditions/segment-tests.ts'
 import type { FlagDefinition } from '../../evaluation/model/model.ts'
 import { toSharedKey } from '../../evaluation/model/override-keys.ts'
 import { partKeysOf } from '../../evaluation/model/part-keys.ts'
-import { nameText } from '../description/value-text.ts'
+import { formatName } from '../description/value-text.ts'
 import type { Budget } from './budget.ts'
 import type { Sides, Snapshot } from './snapshot.ts'
 
@@ -93,7 +93,7 @@ export class SegmentLists {
   *#compare(keys: Sides<string>, property: keyof typeof labels): Steps<readonly IdList[]> {
     const before = yield* readParts(this.#snapshots[0], keys[0], property)
     const after = yield* readParts(this.#snapshots[1], keys[1], property)
-    const name = nameText(toSharedKey(keys[0]))
+    const name = formatName(toSharedKey(keys[0]))
     return [before, yield* this.#subtract(after, before), yield* this.#subtract(before, after)]
       .map((parts, index) => new IdList('targetingKey', parts, `${labels[property][index]} segment ${name}`))
       .filter(({ size }) => size > 0)

@@ -1,5 +1,5 @@
 import type { Condition } from '../../evaluation/model/model.ts'
-import { counted } from '../description/words.ts'
+import { pluralize } from '../description/words.ts'
 import { readsClock } from './attribute-tests.ts'
 import { namesMax, type Phrase, phraseCondition, phraseValues } from './audience-text.ts'
 import type { Dimension } from './examples.ts'
@@ -76,7 +76,7 @@ export function createListTrait(list: IdList): Trait {
   const { attribute, size, label } = list
   const phrase =
     label !== undefined && size > namesMax
-      ? { users: `the ${counted(size, 'user')} ${label}` }
+      ? { users: `the ${pluralize(size, 'user')} ${label}` }
       : phraseValues(attribute, [...list.ids()])
   return { matches: (context) => list.has(context[attribute]), phrase, depth: listDepth }
 }

@@ -3,8 +3,8 @@ import { settingsIn } from '../../evaluation/model/effective-settings.ts'
 import type { Condition, FlagDefinition, Prerequisite, Rule } from '../../evaluation/model/model.ts'
 import { bucketsCount } from '../../evaluation/model/names.ts'
 import { servedIn, weightsOf } from '../../evaluation/model/served.ts'
-import { nameText } from '../description/value-text.ts'
-import { rolloutOf } from '../edits/keep-hashes.ts'
+import { formatName } from '../description/value-text.ts'
+import { findRollout } from '../edits/keep-hashes.ts'
 import { isHoursRule } from '../edits/weekly-hours.ts'
 
 type FindFlag = (namespace: string, key: string) => FlagDefinition | undefined
@@ -22,7 +22,7 @@ export function findBlocker(
     if (!known.has(dependent.key)) {
       known.set(dependent.key, undefined)
       const unmet = settingsIn(dependent, environment).targeting.prerequisites?.find(isUnmet)
-      if (unmet) known.set(dependent.key, `its prerequisite ${nameText(unmet.flag)}`)
+      if (unmet) known.set(dependent.key, `its prerequisite ${formatName(unmet.flag)}`)
     }
     return known.get(dependent.key)
   }
@@ -45,7 +45,7 @@ export function findBlocker(
 }
 
 function findCatchAll(rules: readonly Rule[], nowMs: number): Rule | undefined {
-  const coversAll = ({ serve }: Rule) => (rolloutOf(serve)?.coverage ?? bucketsCount) === bucketsCount
+  const coversAll = ({ serve }: Rule) => (findRollout(serve)?.coverage ?? bucketsCount) === bucketsCount
   return rules.find((rule) => coversAll(rule) && evaluateForEveryone(rule.if, nowMs))
 }
 

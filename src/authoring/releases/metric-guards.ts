@@ -1,4 +1,4 @@
-import { rolloutOf } from '../../authoring/edits/keep-hashes.ts'
+import { findRollout } from '../../authoring/edits/keep-hashes.ts'
 import type { FlagDefinition, MetricGuard, Rollout } from '../../evaluation/model/model.ts'
 
 /** Returns the metric guards in a release's plan, even after the release has ended. */
@@ -15,6 +15,6 @@ export function listUnexpiredMetricGuards(rollout: Rollout | undefined, nowMs: n
 /** True if any environment has a release with metric guards and steps left. */
 export function waitsForMetrics(flag: FlagDefinition): boolean {
   return [flag, ...Object.values(flag.environments ?? {})].some(
-    ({ fallthrough }) => rolloutOf(fallthrough)?.waitingSteps?.stopIf,
+    ({ fallthrough }) => findRollout(fallthrough)?.waitingSteps?.stopIf,
   )
 }

@@ -4,9 +4,9 @@ import type { FlagDefinition, Release, Rollout } from '../../evaluation/model/mo
 import { rolloutIn } from '../../evaluation/model/served.ts'
 import { sameJson } from '../../evaluation/model/values/same-json.ts'
 import { withoutUndefined } from '../../evaluation/model/values/well-formed.ts'
-import { withSettingsIn } from '../edits/with-settings.ts'
-import { findRelease, isEarlierAttempt, isSamePlan, percentageOf, splitSchedule, withoutClock } from './plan.ts'
-import { atTime, hasStepsLeft, isFinished } from './states.ts'
+import { withEnvironmentSettings } from '../edits/with-settings.ts'
+import { findRelease, isEarlierAttempt, isSamePlan, splitSchedule, sumPercentage, withoutClock } from './plan.ts'
+import { advanceRollout, hasStepsLeft, isFinished } from './states.ts'
 
 // Files hold plans. The weights that a release or a bandit has reached are state, which a file does not change.
 
@@ -18,7 +18,7 @@ export function mapRollouts(
   return [defaultEnvironment, ...environmentsWith(flag, 'fallthrough')].reduce((result, name) => {
     const former = rolloutIn(flag, name)
     const rollout = former && map(former, name)
-    return rollout && rollout !== former ? withSettingsIn(result, name, { fallthrough: { rollout } }) : result
+    return rollout && rollout !== former ? withEnvironmentSettings(result, name, { fallthrough: { rollout } }) : result
   }, flag)
 }
 
@@ -34,7 +34,7 @@ export function keepProgress(
     if (sent.bandit) return sameJson(withoutProgress(sent), withoutProgress(current)) ? current : sent
     if (sent.release?.asOf) return isSameRollout(sent, current) && !sent.schedule ? current : sent
     if (isSameRollout(sent, current) && !current.release?.suspendedAt && !sent.release?.suspendedAt) return current
-    if (current.release && sameJson(sent, atTime(current, nowMs))) return current
+    if (current.release && sameJson(sent, advanceRollout(current, nowMs))) return current
     if (restarts && !hasStepsLeft(current, 0)) return sent
     if (isOtherAttempt(sent, current) && skipsSteps(sent, current, nowMs)) return current
     const release = findRelease(current)
@@ -68,8 +68,8 @@ function takeMetricGuards(stored: Rollout | undefined, sent: Rollout): Rollout |
 export function skipsSteps(sent: Rollout, current: Rollout, nowMs: number): boolean {
   const [other, release] = [findRelease(sent), findRelease(current)]
   if (!other || other.variation !== release?.variation) return false
-  const sentShare = percentageOf(sent.weights, release.variation)
-  const share = percentageOf(atTime(current, nowMs).weights, release.variation)
+  const sentShare = sumPercentage(sent.weights, release.variation)
+  const share = sumPercentage(advanceRollout(current, nowMs).weights, release.variation)
   // A first step is part of a plan, and a percentage between steps was set by a person.
   return (
     sentShare > share && other.percentages.indexOf(sentShare) > 0 && release.percentages.slice(0, -1).includes(share)
@@ -107,7 +107,7 @@ function describePlan(rollout: Rollout, release: Release): object {
 
 /** True if a rollout is at a step of its plan, and has all later ones. Anything else is a person's decision. */
 function followsPlan(rollout: Rollout, release: Release): boolean {
-  const percentage = percentageOf(rollout.weights, release.variation)
+  const percentage = sumPercentage(rollout.weights, release.variation)
   const { percentages } = release
   if (rollout.waitingSteps)
     return percentages.slice(0, -1).includes(percentage) || percentage < Math.min(...percentages)
@@ -143,7 +143,7 @@ export function markProgress(flag: FlagDefinition, atMs: number): FlagDefinition
 /** Moves the steps that releases have taken into their weights, so that another cluster does not repeat them. */
 export function recordProgress(flag: FlagDefinition, atMs: number): FlagDefinition {
   return mapRollouts(flag, (rollout) =>
-    rollout.release && findRelease(rollout)?.dates ? atTime(rollout, atMs) : rollout,
+    rollout.release && findRelease(rollout)?.dates ? advanceRollout(rollout, atMs) : rollout,
   )
 }
 
@@ -163,7 +163,7 @@ export function withHaltedReleases(
     if (sameJson(rollout, rolloutIn(replaced, environment)) || !isSamePlan(release, findRelease(halted))) return rollout
     const { weights, schedule, waitingSteps } = halted
     const isUnedited = isSameRollout(withoutUndefined({ ...rollout, weights, schedule, waitingSteps }), halted)
-    const isReduced = percentageOf(weights, release.variation) < percentageOf(rollout.weights, release.variation)
+    const isReduced = sumPercentage(weights, release.variation) < sumPercentage(rollout.weights, release.variation)
     return isUnedited && !isReduced ? halted : rollout
   })
 }

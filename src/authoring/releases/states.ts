@@ -3,7 +3,7 @@ import type { FlagDefinition, Release, Rollout, ScheduleStep } from '../../evalu
 import { pendingSteps } from '../../evaluation/model/pending-steps.ts'
 import { rolloutIn, servedIn, weightsOf } from '../../evaluation/model/served.ts'
 import { sameJson } from '../../evaluation/model/values/same-json.ts'
-import { findRelease, isSameStep, listPlannedSteps, percentageOf, splitSchedule, withoutClock } from './plan.ts'
+import { findRelease, isSameStep, listPlannedSteps, splitSchedule, sumPercentage, withoutClock } from './plan.ts'
 
 /**
  * The states of a release. They follow from its rollout and its flag's switch.
@@ -32,7 +32,7 @@ export function releaseState(flag: FlagDefinition, environment: string, nowMs: n
   if (!rollout || !release) return undefined
   const { enabled } = servedIn(flag, environment, nowMs)
   if (hasStepsLeft(rollout, nowMs)) return enabled && !isSuspended(release, nowMs) ? 'running' : 'suspended'
-  if (isFinished(atTime(rollout, nowMs), release)) return 'finished'
+  if (isFinished(advanceRollout(rollout, nowMs), release)) return 'finished'
   return enabled ? 'paused' : 'stopped'
 }
 
@@ -45,7 +45,7 @@ export function hasStepsLeft(rollout: Rollout, nowMs: number): boolean {
 }
 
 export function isFinished({ weights }: Rollout, { variation, percentages }: Release): boolean {
-  return percentageOf(weights, variation) >= Math.max(...percentages)
+  return sumPercentage(weights, variation) >= Math.max(...percentages)
 }
 
 /** Takes the release's steps after `offMs` out of the schedule, so that no client can run them. */
@@ -56,7 +56,7 @@ export function suspend(rollout: Rollout, release: Release, offMs: number): Roll
   // Steps that a person has deleted or moved must not come back.
   const deleted = listPlannedSteps(rollout, release)
     .filter((step) => Date.parse(step.at) > offMs && !isLater(step))
-    .map(({ weights }) => percentageOf(weights, release.variation))
+    .map(({ weights }) => sumPercentage(weights, release.variation))
   const isKept = (index: number) => !deleted.includes(release.percentages[index] as number)
   const suspended = {
     ...release,
@@ -88,7 +88,7 @@ export function resume(rollout: Rollout, release: Release, servedUntilMs: number
   })
   const kept = fixed.filter(({ at }) => Date.parse(at) > stoppedMs)
   return withSchedule(
-    { ...atTime(rollout, stoppedMs), release: { ...withoutClock(release), delayMs: delayMs + shiftMs } },
+    { ...advanceRollout(rollout, stoppedMs), release: { ...withoutClock(release), delayMs: delayMs + shiftMs } },
     [...kept, ...moved].sort((a, b) => Date.parse(a.at) - Date.parse(b.at)),
   )
 }
@@ -97,7 +97,7 @@ export function resume(rollout: Rollout, release: Release, servedUntilMs: number
 export function isPause(before: Rollout, after: Rollout, variation: string, nowMs: number): boolean {
   const weights = weightsOf({ rollout: before }, nowMs)
   const reachesMore = (step: Pick<ScheduleStep, 'weights'>) =>
-    percentageOf(step.weights, variation) > percentageOf(weights, variation)
+    sumPercentage(step.weights, variation) > sumPercentage(weights, variation)
   const { schedule: _s, curve: _c, waitingSteps: _w, ...settings } = before
   return (
     hasStepsLeft(before, nowMs) &&
@@ -108,7 +108,7 @@ export function isPause(before: Rollout, after: Rollout, variation: string, nowM
 }
 
 /** Returns the rollout as of a given time, with the weights that apply then and only the later steps. */
-export function atTime(rollout: Rollout, atMs: number): Rollout {
+export function advanceRollout(rollout: Rollout, atMs: number): Rollout {
   const later = rollout.schedule?.filter(({ at }) => Date.parse(at) > atMs)
   return withSchedule({ ...rollout, weights: weightsOf({ rollout }, atMs) }, later)
 }

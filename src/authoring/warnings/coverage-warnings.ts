@@ -19,8 +19,8 @@ export function coverageWarnings(before: FlagDefinition, after: FlagDefinition):
   const own = Object.entries(after.environments ?? {}).flatMap(([name, { fallthrough }]) => (fallthrough ? name : []))
   return [defaultEnvironment, ...own].flatMap((environment): Warning[] => {
     const { targeting, pathOf } = settingsIn(after, environment)
-    const former = rolloutOf(settingsIn(before, environment).targeting)
-    const next = rolloutOf(targeting)
+    const former = findRollout(settingsIn(before, environment).targeting)
+    const next = findRollout(targeting)
     if (!former || !next || (former.coverage ?? bucketsCount) === bucketsCount) return []
     const at = `${pathOf('fallthrough')}.rollout`
     if (next.coverage === undefined) {
@@ -39,7 +39,7 @@ export function coverageWarnings(before: FlagDefinition, after: FlagDefinition):
   })
 }
 
-function rolloutOf({ fallthrough }: Targeting): Rollout | undefined {
+function findRollout({ fallthrough }: Targeting): Rollout | undefined {
   return fallthrough && 'rollout' in fallthrough ? fallthrough.rollout : undefined
 }
 

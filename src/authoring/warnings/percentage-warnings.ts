@@ -58,11 +58,11 @@ function replacedParts(fallthrough: unknown, weights: readonly Weight[]): string
   const hasOthers = Array.isArray(sent) && (sent as Weight[]).some((one) => !shared.has(one.variation))
   const ofRollout = { coverage, schedule, curve, bandit, waitingSteps, weights: hasOthers ? sent : undefined }
   return [
-    ...namesIn({ variation: isRest ? undefined : variation, ...others }),
-    ...namesIn(ofRollout).map((name) => `rollout.${name}`),
+    ...listPercentageFields({ variation: isRest ? undefined : variation, ...others }),
+    ...listPercentageFields(ofRollout).map((name) => `rollout.${name}`),
   ]
 }
 
-function namesIn(holder: object): string[] {
+function listPercentageFields(holder: object): string[] {
   return Object.entries(holder).flatMap(([name, value]) => (value === undefined || value === null ? [] : name))
 }

@@ -5,7 +5,7 @@ import { joinPath } from '../../evaluation/model/values/well-formed.ts'
 import type { Warning } from './warning.ts'
 
 /** Maps old variation names to new ones. A variation counts as renamed if it kept its value. */
-export function renamedVariations(
+export function findRenamedVariations(
   { variations: before }: Pick<FlagDefinition, 'variations'>,
   { variations: after }: Pick<FlagDefinition, 'variations'>,
 ): ReadonlyMap<string, string> {

@@ -10,14 +10,14 @@ import type { Warning } from './warning.ts'
 export function scheduleWarnings(flag: FlagDefinition, nowMs: number): Warning[] {
   const environments = Object.entries(flag.environments ?? {})
   return [
-    ...warningsIn(flag, '', nowMs),
-    ...environments.flatMap(([name, settings]) => warningsIn(settings, `${joinPath('environments', name)}.`, nowMs)),
+    ...checkSettings(flag, '', nowMs),
+    ...environments.flatMap(([name, settings]) => checkSettings(settings, `${joinPath('environments', name)}.`, nowMs)),
   ]
 }
 
-function warningsIn(settings: EnvironmentSettings, prefix: string, nowMs: number): Warning[] {
+function checkSettings(settings: EnvironmentSettings, prefix: string, nowMs: number): Warning[] {
   const { enabled = false, switchSchedule, rules = [], fallthrough } = settings
-  const step = lastOf(switchSchedule, nowMs)
+  const step = findLastPastStep(switchSchedule, nowMs)
   const state = step?.enabled ? 'on' : 'off'
   const serves = [...rules.map(({ serve }, index) => [`rules[${index}].serve`, serve] as const)]
   return [
@@ -25,7 +25,7 @@ function warningsIn(settings: EnvironmentSettings, prefix: string, nowMs: number
       ? [over(`${prefix}switchSchedule`, step.at, `the flag is already ${state}`)]
       : []),
     ...[...serves, ['fallthrough', fallthrough] as const].flatMap(([path, serve]) => {
-      const weights = lastOf(scheduleOf(serve), nowMs)
+      const weights = findLastPastStep(findSchedule(serve), nowMs)
       return weights ? over(`${prefix}${path}.rollout.schedule`, weights.at, 'its last weights already apply') : []
     }),
     ...guardWarnings(fallthrough, `${prefix}fallthrough.rollout.guards`, nowMs),
@@ -34,7 +34,7 @@ function warningsIn(settings: EnvironmentSettings, prefix: string, nowMs: number
 
 function guardWarnings(serve: Serve | undefined, path: string, nowMs: number): Warning[] {
   const { guards = [], schedule, waitingSteps, release } = serve && 'rollout' in serve ? serve.rollout : {}
-  if (waitingSteps || release?.suspendedAt || (schedule && !lastOf(schedule, nowMs))) return []
+  if (waitingSteps || release?.suspendedAt || (schedule && !findLastPastStep(schedule, nowMs))) return []
   const message = 'has no effect, because there are no scheduled steps left to pause. Use "off".'
   return guards.flatMap(({ then: action }, index) =>
     action === 'pause' ? { code: 'GUARD_WITHOUT_EFFECT', path: `${path}[${index}].then`, message } : [],
@@ -45,12 +45,15 @@ function over(path: string, at: string, effect: string): Warning {
   return { code: 'SCHEDULE_OVER', path, message: `ended at ${at}, so ${effect}. Check the date.` }
 }
 
-function scheduleOf(serve: Serve | undefined) {
+function findSchedule(serve: Serve | undefined) {
   return serve && 'rollout' in serve ? serve.rollout.schedule : undefined
 }
 
 /** Returns the last step if its time has passed. */
-function lastOf<Step extends { readonly at: string }>(steps: readonly Step[] = [], nowMs: number): Step | undefined {
+function findLastPastStep<Step extends { readonly at: string }>(
+  steps: readonly Step[] = [],
+  nowMs: number,
+): Step | undefined {
   const last = steps.at(-1)
   return last && (parseInstant(last.at) ?? nowMs + 1) <= nowMs ? last : undefined
 }

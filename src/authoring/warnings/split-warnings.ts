@@ -15,9 +15,9 @@ import { toPercent } from '../../evaluation/model/values/percentage.ts'
 import { sameJson } from '../../evaluation/model/values/same-json.ts'
 import { countLost, hasSameBuckets } from '../edits/arrange-weights.ts'
 import { ConditionLogic } from '../edits/condition-logic.ts'
-import { rolloutOf } from '../edits/keep-hashes.ts'
+import { findRollout } from '../edits/keep-hashes.ts'
 import { findBucket } from '../edits/rule-percentages.ts'
-import { percentageOf } from '../releases/plan.ts'
+import { sumPercentage } from '../releases/plan.ts'
 import type { Warning } from './warning.ts'
 
 /** Warns when new percentages reach different users than the author probably expects. */
@@ -27,7 +27,7 @@ export function splitWarnings(before: FlagDefinition, after: FlagDefinition, now
     const { targeting, pathOf } = settingsIn(after, environment)
     const { rules = [], fallthrough } = targeting
     const warnOfMoves = (from: Serve | undefined, to: Serve, path: string): Warning[] => {
-      const [first, second] = [rolloutOf(from), rolloutOf(to)]
+      const [first, second] = [findRollout(from), findRollout(to)]
       const message = first && second && describeMoves(first, second, after.key, nowMs)
       return message ? [{ code: 'USERS_REASSIGNED', path: `${path}.rollout`, message }] : []
     }
@@ -64,7 +64,7 @@ function warnIfUnreachable(condition: Condition, earlier: readonly Rule[], path:
 }
 
 function hasFullCoverage({ serve }: Rule): boolean {
-  return (rolloutOf(serve)?.coverage ?? bucketsCount) === bucketsCount
+  return (findRollout(serve)?.coverage ?? bucketsCount) === bucketsCount
 }
 
 function warnIfHidden(rules: readonly Rule[], path: string): Warning | undefined {
@@ -79,7 +79,7 @@ function warnIfHidden(rules: readonly Rule[], path: string): Warning | undefined
 }
 
 function warnOfRulePercentage(former: Targeting, next: Targeting, path: string, nowMs: number): Warning[] {
-  if (!rolloutOf(next.fallthrough) || isSplit(weightsOf(former.fallthrough, nowMs))) return []
+  if (!findRollout(next.fallthrough) || isSplit(weightsOf(former.fallthrough, nowMs))) return []
   const hasPercentage = (rule: Rule) => !isForExisting(rule) && ('rollout' in rule.serve || findBucket(rule.if))
   const index = former.rules?.findIndex((rule, i) => hasPercentage(rule) && sameJson(rule, next.rules?.[i])) ?? -1
   if (index < 0) return []
@@ -104,7 +104,7 @@ function describeMoves(before: Rollout, after: Rollout, flagKey: string, nowMs: 
 function describeLosses(before: readonly Weight[], after: readonly Weight[]): string | undefined {
   const losses = [...new Set(before.map(({ variation }) => variation))].flatMap((variation) => {
     const lost = countLost(variation, before, after)
-    const shrinks = percentageOf(after, variation) < percentageOf(before, variation)
+    const shrinks = sumPercentage(after, variation) < sumPercentage(before, variation)
     return lost > 0 && !shrinks ? `"${variation}" away from ${toPercent(lost)}%` : []
   })
   if (losses.length === 0) return undefined

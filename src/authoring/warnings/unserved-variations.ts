@@ -6,7 +6,7 @@ import { ConditionLogic } from '../edits/condition-logic.ts'
  * Returns the variations that no context can receive in any environment although the flag has rules. A boolean flag
  * that is always on is a finished release, so its `false` counts as served.
  */
-export function unservedVariations(flag: FlagDefinition): string[] {
+export function findUnservedVariations(flag: FlagDefinition): string[] {
   const targetings = [defaultEnvironment, ...Object.keys(flag.environments ?? {})].map(
     (environment) => settingsIn(flag, environment).targeting,
   )
@@ -28,18 +28,18 @@ function* servedBy({ offVariation, overrides = {}, rules = [], fallthrough }: Ta
   for (const variations of Object.values(overrides)) yield* Object.values(variations)
   const logic = new ConditionLogic()
   for (const { if: condition, serve } of rules) {
-    yield* outcomesOf(serve)
+    yield* listOutcomes(serve)
     // Others can continue with the fallthrough, for example a rollout without a subject.
     if ('variation' in serve && logic.always(condition)) return
   }
   // Without a fallthrough, the flag has another warning.
-  if (fallthrough) yield* outcomesOf(fallthrough)
+  if (fallthrough) yield* listOutcomes(fallthrough)
   else yield undefined
 }
 
-function* outcomesOf(serve: Serve): Iterable<string | undefined> {
+function* listOutcomes(serve: Serve): Iterable<string | undefined> {
   if ('variation' in serve) yield serve.variation
-  else if ('jsonLogic' in serve) yield* resultsOf(serve.jsonLogic)
+  else if ('jsonLogic' in serve) yield* listResults(serve.jsonLogic)
   else {
     const { weights, schedule = [] } = serve.rollout
     for (const { variation, weight } of [weights, ...schedule.map((step) => step.weights)].flat())
@@ -48,15 +48,15 @@ function* outcomesOf(serve: Serve): Iterable<string | undefined> {
 }
 
 /** Yields the possible results of a JsonLogic expression. */
-function* resultsOf(expression: Json): Iterable<string | undefined> {
+function* listResults(expression: Json): Iterable<string | undefined> {
   if (expression === null) return
   if (typeof expression !== 'object') return yield String(expression)
   const [[operator, operands] = ['', null], ...others] = Object.entries(expression)
   if (others.length > 0 || !Array.isArray(operands)) return yield undefined
   if (operator === 'if') {
     for (const [index, operand] of operands.entries())
-      if (index % 2 === 1 || index === operands.length - 1) yield* resultsOf(operand)
+      if (index % 2 === 1 || index === operands.length - 1) yield* listResults(operand)
   } else if (operator === 'fractional') {
-    for (const share of operands) if (Array.isArray(share)) yield* resultsOf(share[0] ?? null)
+    for (const share of operands) if (Array.isArray(share)) yield* listResults(share[0] ?? null)
   } else yield undefined
 }

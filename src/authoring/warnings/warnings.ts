@@ -19,17 +19,17 @@ import { areSimilar } from '../../evaluation/model/values/similar-names.ts'
 import { joinPath } from '../../evaluation/model/values/well-formed.ts'
 import { ConditionLogic } from '../edits/condition-logic.ts'
 import { rolloutWarning } from './coverage-warnings.ts'
-import { unservedVariations } from './unserved-variations.ts'
+import { findUnservedVariations } from './unserved-variations.ts'
 import { attributeWarnings, userWarnings, valueWarnings } from './value-warnings.ts'
 import type { Warning } from './warning.ts'
 
 export type { Warning }
 
 /** Returns a namespace's flags with changes applied. `changed` maps each key to its new flag, or to null if deleted. */
-export function othersAfter(stored: Others, changed: ReadonlyMap<string, FlagDefinition | null>): Others {
+export function overlayChanges(stored: Others, changed: ReadonlyMap<string, FlagDefinition | null>): Others {
   const environments = new Map(stored.environments)
   const count = (flag: FlagDefinition | null | undefined, by: number) => {
-    for (const name of flag ? environmentsOf(flag) : []) environments.set(name, (environments.get(name) ?? 0) + by)
+    for (const name of flag ? listEnvironments(flag) : []) environments.set(name, (environments.get(name) ?? 0) + by)
   }
   for (const [key, flag] of changed) {
     count(stored.flag(key), -1)
@@ -42,9 +42,9 @@ export function othersAfter(stored: Others, changed: ReadonlyMap<string, FlagDef
 }
 
 /** Returns the warnings for a flag. Reports inherited settings once, for the first environment. */
-export function warningsOf(flag: FlagDefinition, others: Others): Warning[] {
+export function lintFlag(flag: FlagDefinition, others: Others): Warning[] {
   const warnings = new Map<string, Warning>()
-  for (const environment of [defaultEnvironment, ...environmentsOf(flag).sort()]) {
+  for (const environment of [defaultEnvironment, ...listEnvironments(flag).sort()]) {
     const settings = settingsIn(flag, environment)
     const { targeting, pathOf } = settings
     // A flag that was imported into one environment has no settings in the others yet.
@@ -63,7 +63,7 @@ export function warningsOf(flag: FlagDefinition, others: Others): Warning[] {
       if (!warnings.has(id)) warnings.set(id, warning)
     }
   }
-  const unserved = unservedVariations(flag).map((name) => ({
+  const unserved = findUnservedVariations(flag).map((name) => ({
     code: 'VARIATION_NEVER_SERVED' as const,
     path: joinPath('variations', name),
     message:
@@ -83,7 +83,7 @@ function typeWarnings({ type, variations }: FlagDefinition): Warning[] {
 }
 
 /** Returns the warnings for a segment. */
-export function segmentWarningsOf({ included = [], excluded = [], if: condition }: SegmentDefinition): Warning[] {
+export function lintSegment({ included = [], excluded = [], if: condition }: SegmentDefinition): Warning[] {
   const ofUsers = [...userWarnings(included, 'included'), ...userWarnings(excluded, 'excluded')]
   const ofValues = [...ofUsers, ...(condition ? valueWarnings(condition, 'if') : [])]
   if (included.length > 0) return ofValues
@@ -102,7 +102,7 @@ export function segmentWarningsOf({ included = [], excluded = [], if: condition 
 
 type PathOf = (property: keyof Targeting) => string
 
-function environmentsOf({ environments }: FlagDefinition): string[] {
+function listEnvironments({ environments }: FlagDefinition): string[] {
   return Object.keys(environments ?? {})
 }
 
@@ -113,12 +113,12 @@ function servedWarnings(
   const path = pathOf('fallthrough')
   if (!fallthrough) {
     const targets = rules.length > 0 || Object.keys(overrides).length > 0
-    const complete = rules.filter(({ serve }) => coverageOf(serve) === bucketsCount).map((rule) => rule.if)
+    const complete = rules.filter(({ serve }) => readCoverage(serve) === bucketsCount).map((rule) => rule.if)
     if (new ConditionLogic().cover(complete)) return []
     const effect = targets ? 'users without a matching rule or override get nothing' : 'nothing is served'
     return [{ code: 'NOTHING_SERVED', path, message: `${effect}: add a fallthrough` }]
   }
-  if (offVariation !== undefined || coverageOf(fallthrough) === bucketsCount) return []
+  if (offVariation !== undefined || readCoverage(fallthrough) === bucketsCount) return []
   const message = 'users outside of the rollout get nothing: add an offVariation'
   return [{ code: 'NOTHING_SERVED', path: `${path}.rollout.coverage`, message }]
 }
@@ -135,7 +135,7 @@ function keptWarnings({ rules = [], fallthrough }: Targeting, pathOf: PathOf): W
   return [{ code: 'KEPT_BY_USER', path: `${pathOf('fallthrough')}.rollout.bucketBy`, message }]
 }
 
-function coverageOf(serve: Serve): number {
+function readCoverage(serve: Serve): number {
   return 'rollout' in serve ? (serve.rollout.coverage ?? bucketsCount) : bucketsCount
 }
 
@@ -166,7 +166,7 @@ function findRuleWarnings(rules: readonly Rule[], at: string): Warning[] {
     if (hiding !== undefined) {
       const message = `has no effect: ${hiding} matches all users of this rule. Move this rule before it, or remove one of them.`
       warnings.push({ code: 'RULE_HIDDEN', path, message })
-    } else if (coverageOf(serve) === bucketsCount) {
+    } else if (readCoverage(serve) === bucketsCount) {
       const name = id === undefined ? path : `${path} ("${id}")`
       earlier.push({ condition, name })
       byIdentity.set(logic.identity(condition), name)
@@ -253,10 +253,10 @@ function everybodyGets(flag: FlagDefinition, environment: string): string | unde
 }
 
 function environmentWarnings(flag: FlagDefinition, others: Others): Warning[] {
-  const own = environmentsOf(flag)
+  const own = listEnvironments(flag)
   if (own.length === 0) return []
   const stored = others.flag(flag.key)
-  const before = new Set(stored ? environmentsOf(stored) : [])
+  const before = new Set(stored ? listEnvironments(stored) : [])
   const namedByOthers = (name: string) => (others.environments.get(name) ?? 0) > (before.has(name) ? 1 : 0)
   const known = new Set([...own, ...[...others.environments.keys()].filter(namedByOthers)])
   const hasOthers = [...known].some(namedByOthers)

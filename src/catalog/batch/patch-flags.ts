@@ -1,4 +1,4 @@
-import { copied } from '../../authoring/edits/copy-settings.ts'
+import { copyToEnvironment } from '../../authoring/edits/copy-settings.ts'
 import type { Warning } from '../../authoring/warnings/warning.ts'
 import { FlagsError } from '../../base/errors.ts'
 import type { Steps, YieldEvery } from '../../base/pauses/steps.ts'
@@ -114,7 +114,7 @@ function planCopy(ruleset: Ruleset, scope: Scope, selected: Patches, from: strin
   return {
     patches: selected.size > 0 ? selected : new Map(allFlags().map(({ key }) => [key, {}])),
     intentOf: () => ({ named }),
-    copy: (flag) => copied(flag, from, to, isNew),
+    copy: (flag) => copyToEnvironment(flag, from, to, isNew),
   }
 }
 

@@ -1,5 +1,5 @@
 import { completeSettings, findReplacedTargeting } from '../../authoring/edits/copy-settings.ts'
-import { withSettingsIn } from '../../authoring/edits/with-settings.ts'
+import { withEnvironmentSettings } from '../../authoring/edits/with-settings.ts'
 import { withOwnRenamed } from '../../authoring/warnings/renamed-variations.ts'
 import type { Warning } from '../../authoring/warnings/warning.ts'
 import type { InputIssue } from '../../base/errors.ts'
@@ -82,7 +82,7 @@ export class FlagMerge {
       const inherited: Targeting = name === defaultEnvironment ? {} : flag
       const settings = renameVariations(redirect(completeSettings(file, source)), this.newNames)
       if (sameJson(settings, completeSettings(flag, name)) && hasOwnSwitch(flag, name)) continue
-      flag = withSettingsIn(flag, name, withoutInheritance(settings, inherited))
+      flag = withEnvironmentSettings(flag, name, withoutInheritance(settings, inherited))
       if (!canBeOn(settings) && settings.offVariation === undefined && inherited.offVariation !== undefined) {
         const message = `is inherited from default, so users get "${inherited.offVariation}" instead of the code's default`
         warnings.push({ code: 'PROPERTY_IGNORED', path: `${joinPath('environments', name)}.offVariation`, message })
@@ -95,7 +95,7 @@ export class FlagMerge {
         return {
           issue: { path: 'offVariation', message: `would also apply in ${name}, which has none. Set one there first` },
         }
-      flag = withSettingsIn(
+      flag = withEnvironmentSettings(
         flag,
         name,
         'fallthrough' in replaced ? { ...replaced, fallthrough: replaced.fallthrough ?? callersDefault } : replaced,

@@ -1,8 +1,8 @@
 import { findReplacedTargeting } from '../../authoring/edits/copy-settings.ts'
 import { withPart } from '../../authoring/edits/merge-edits.ts'
-import { environmentsOf, partsOf, pathIn, placeOf } from '../../authoring/edits/parts.ts'
+import { parsePartPath, readEnvironmentSettings, splitIntoParts, toPartPath } from '../../authoring/edits/parts.ts'
 import { withSalt } from '../../authoring/edits/renamed.ts'
-import { withSettingsIn } from '../../authoring/edits/with-settings.ts'
+import { withEnvironmentSettings } from '../../authoring/edits/with-settings.ts'
 import { describeFinishedPlan, keepProgress, withoutProgress } from '../../authoring/releases/progress.ts'
 import { isObject } from '../../base/is-object.ts'
 import { type Steps, sortInSteps } from '../../base/pauses/steps.ts'
@@ -59,8 +59,8 @@ export function* createBase(
   if (!base.has('enabled') && (isImplied || before?.get('enabled')?.[0] === impliedMark))
     base.set('enabled', [impliedMark, hasher.hash(true)])
   // `production: {}` has no settings, but a revert has to know that the file named the environment.
-  for (const [name, own] of Object.entries(environmentsOf(body)))
-    if (Object.keys(own).length === 0) base.set(pathIn(name, ''), [hasher.hash(null), hasher.hash(null)])
+  for (const [name, own] of Object.entries(readEnvironmentSettings(body)))
+    if (Object.keys(own).length === 0) base.set(toPartPath(name, ''), [hasher.hash(null), hasher.hash(null)])
   return base
 }
 
@@ -77,9 +77,9 @@ export function* recordCopies(
   const base = new Map<string, readonly [string, string]>()
   for (const environment of omitted) {
     const copies = findReplacedTargeting(stored, merged, environment)
-    const paths = Object.keys(copies).map((name) => pathIn(environment, name))
+    const paths = Object.keys(copies).map((name) => toPartPath(environment, name))
     if (paths.length === 0) continue
-    const values = yield* listComparable(withSettingsIn(merged, environment, copies))
+    const values = yield* listComparable(withEnvironmentSettings(merged, environment, copies))
     for (const path of paths) base.set(path, [impliedMark, hasher.hash(values.get(path))])
   }
   return base
@@ -87,7 +87,9 @@ export function* recordCopies(
 
 export function hasFileChanged(path: string, before: Base, after: Base): boolean {
   if (before.get(path)?.[0] === impliedMark) return after.get(path)?.[0] !== impliedMark
-  return placeOf(path).name !== '' && [0, 1].every((index) => before.get(path)?.[index] !== after.get(path)?.[index])
+  return (
+    parsePartPath(path).name !== '' && [0, 1].every((index) => before.get(path)?.[index] !== after.get(path)?.[index])
+  )
 }
 
 /** Returns the paths that have changed in the cluster since the last apply. */
@@ -96,7 +98,7 @@ export function* findClusterChanges(stored: Definition, base: Base, hasher: Hash
   const hasChanged = (path: string) => {
     const [written, applied] = base.get(path) ?? []
     const value = values.get(path)
-    const isUnset = value === undefined || sameJson(value, defaults[placeOf(path).name])
+    const isUnset = value === undefined || sameJson(value, defaults[parsePartPath(path).name])
     if (written === impliedMark && isUnset) return false
     const finished = describeFinishedPlan(findRollout(value))
     if (finished && applied === hasher.hash({ rollout: finished })) return false
@@ -121,7 +123,7 @@ export function* mergeSettings(
   for (const path of new Set([...after.keys(), ...cluster.keys()])) {
     if (sameJson(inFile.get(path), inCluster.get(path))) {
       // An empty list has no effect yet, but in an environment it hides whatever the top level gets later.
-      const isEmptyList = !inFile.has(path) && targetingProperties.some((name) => name === placeOf(path).name)
+      const isEmptyList = !inFile.has(path) && targetingProperties.some((name) => name === parsePartPath(path).name)
       if (isEmptyList && hasFileChanged(path, before ?? new Map(), after)) changed.push(path)
       continue
     }
@@ -149,28 +151,31 @@ function findRollout(setting: unknown): Rollout | undefined {
 
 /** Returns `target` with these settings from `source`. Removes an environment along with its last setting. */
 export function takeSettings<Target extends object>(target: Target, source: object, paths: readonly string[]): Target {
-  const parts = partsOf(source)
+  const parts = splitIntoParts(source)
   const taken = paths
-    .flatMap((path) => (placeOf(path).name === 'enabled' ? [path, path.replace(/enabled$/, 'switchSchedule')] : path))
+    .flatMap((path) =>
+      parsePartPath(path).name === 'enabled' ? [path, path.replace(/enabled$/, 'switchSchedule')] : path,
+    )
     .reduce((result, path) => withPart(result, path, parts.get(path)), target)
-  const touched = new Set(paths.map((path) => placeOf(path).environment))
-  const environments = Object.entries(environmentsOf(taken)).filter(
-    ([name, own]) => !touched.has(name) || Object.keys(own).length > 0 || Object.hasOwn(environmentsOf(source), name),
+  const touched = new Set(paths.map((path) => parsePartPath(path).environment))
+  const environments = Object.entries(readEnvironmentSettings(taken)).filter(
+    ([name, own]) =>
+      !touched.has(name) || Object.keys(own).length > 0 || Object.hasOwn(readEnvironmentSettings(source), name),
   )
   return withPart(taken, 'environments', environments.length > 0 ? Object.fromEntries(environments) : undefined)
 }
 
 /** A switch and its schedule are one setting, because either can overrule the other. */
 function listSettings(definition: object): ReadonlyMap<string, unknown> {
-  const parts = partsOf(definition)
+  const parts = splitIntoParts(definition)
   const settings = new Map(parts)
   for (const [path, value] of parts) {
-    const { environment = defaultEnvironment, name } = placeOf(path)
+    const { environment = defaultEnvironment, name } = parsePartPath(path)
     const owner =
       name === 'switchSchedule' ? 'enabled' : /^rollout_?percentage$/i.test(name) ? 'fallthrough' : undefined
     if (owner !== undefined || value === undefined || name === '$schema') settings.delete(path)
     if (owner === undefined || value === undefined) continue
-    const ownerPath = pathIn(environment, owner)
+    const ownerPath = toPartPath(environment, owner)
     settings.set(ownerPath, withoutUndefined({ [owner]: parts.get(ownerPath), [name]: value }))
   }
   return settings
@@ -181,7 +186,7 @@ function* listComparable(definition: Definition): Steps<ReadonlyMap<string, unkn
   const explicit = 'variations' in definition ? withSalt(withNamedAlgorithms(definition), definition.key) : definition
   const settings = new Map(listSettings(explicit))
   for (const [path, value] of settings) {
-    const { environment, name } = placeOf(path)
+    const { environment, name } = parsePartPath(path)
     const hidesInherited = environment !== undefined && name in definition
     const isEmpty = typeof value === 'object' && (Array.isArray(value) ? value : Object.keys(value ?? {})).length === 0
     if (isEmpty && !hidesInherited) settings.delete(path)

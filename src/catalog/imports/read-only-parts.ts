@@ -1,4 +1,4 @@
-import { changedParts, environmentsOf, placeOf } from '../../authoring/edits/parts.ts'
+import { diffParts, parsePartPath, readEnvironmentSettings } from '../../authoring/edits/parts.ts'
 import { includesAll } from '../../base/confinement.ts'
 import { FlagsError } from '../../base/errors.ts'
 import { isObject } from '../../base/is-object.ts'
@@ -17,7 +17,7 @@ export function omitReadOnlyParts(file: unknown, namespace: string, writable: Pe
   const { flags, segments } = documentSections(file)
   const isWritable = (body: unknown) => includesAll(writable.namespaces, [readNamespace(body) ?? namespace])
   const isAllWritable = (body: unknown) =>
-    isWritable(body) && includesAll(writable.environments, Object.keys(environmentsOf(body ?? {})))
+    isWritable(body) && includesAll(writable.environments, Object.keys(readEnvironmentSettings(body ?? {})))
   const all = [...flags, ...segments]
   // In replace mode, an empty remainder would delete the caller's own flags.
   if (all.every(isAllWritable) || !all.some(isWritable)) return undefined
@@ -38,7 +38,7 @@ export function checkReadOnlyParts(changes: readonly ResourceChange[], writable:
     if (!includesAll(writable.namespaces, [namespace]))
       throw reject(`namespace ${namespace}`, 'Export only your own namespace, with -n')
     if (!writable.environments) continue
-    const environments = changedParts(before, after).flatMap(({ path }) => placeOf(path).environment ?? [])
+    const environments = diffParts(before, after).flatMap(({ path }) => parsePartPath(path).environment ?? [])
     const outside = environments.find((name) => !writable.seesEnvironment(name))
     if (outside !== undefined) throw reject(`environment ${outside}`, 'Remove that environment from the file')
   }

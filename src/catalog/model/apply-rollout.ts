@@ -1,7 +1,7 @@
-import { rolloutOf } from '../../authoring/edits/keep-hashes.ts'
+import { findRollout } from '../../authoring/edits/keep-hashes.ts'
 import { promoteCatchAll } from '../../authoring/edits/promote-catch-all.ts'
 import { createSiblingRollout, findBucket, findRuleIndex } from '../../authoring/edits/rule-percentages.ts'
-import { withSettingsIn } from '../../authoring/edits/with-settings.ts'
+import { withEnvironmentSettings } from '../../authoring/edits/with-settings.ts'
 import { defaultEnvironment, settingsIn } from '../../evaluation/model/effective-settings.ts'
 import type { Condition, FlagDefinition, Rule, Serve, Targeting } from '../../evaluation/model/model.ts'
 import { weightsOf } from '../../evaluation/model/served.ts'
@@ -28,7 +28,7 @@ export function applyRollout(
   const edited = isAboutBucket(rule, request)
     ? resizeBucket(rules, rule, request)
     : rules.with(index, { ...rule, serve: splitRule(flag, rule, request, nowMs) })
-  return withSettingsIn(flag, environment, { rules: edited })
+  return withEnvironmentSettings(flag, environment, { rules: edited })
 }
 
 /** True if the request sets how many users match the rule, rather than how they are split. */
@@ -65,7 +65,7 @@ function splitRule(flag: FlagDefinition, { serve }: Rule, request: RolloutReques
   const patch = rolloutPatch(standIn, { ...request, variation, environment: defaultEnvironment }, nowMs)
   const former = 'jsonLogic' in serve ? {} : { fallthrough: serve }
   const { fallthrough: edited } = applyMergePatch(former, patch) as Required<Targeting>
-  const rollout = rolloutOf(edited)
+  const rollout = findRollout(edited)
   if (!rollout || 'rollout' in serve || request.algorithm || request.bucketBy) return edited
   return { rollout: { ...rollout, ...createSiblingRollout(rollout.weights, targeting) } }
 }

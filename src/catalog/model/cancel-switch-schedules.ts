@@ -1,4 +1,4 @@
-import { environmentsWhere } from '../../authoring/edits/switch-patches.ts'
+import { filterEnvironments } from '../../authoring/edits/switch-patches.ts'
 import type { Warning } from '../../authoring/warnings/warning.ts'
 import { isObject } from '../../base/is-object.ts'
 import { isOnAt } from '../../evaluation/compile/time/schedule.ts'
@@ -44,7 +44,7 @@ export function warnOfSwitchSchedules(patch: unknown, stored: FlagDefinition, no
     return { code: 'SCHEDULE_CANCELED', path, message }
   }
   return [true, false].flatMap((enabled) =>
-    environmentsWhere(patch, (settings) => settings.enabled === enabled && !('switchSchedule' in settings)).flatMap(
+    filterEnvironments(patch, (settings) => settings.enabled === enabled && !('switchSchedule' in settings)).flatMap(
       (name) => warn(name, enabled),
     ),
   )

@@ -1,4 +1,4 @@
-import { rolloutOf } from '../../authoring/edits/keep-hashes.ts'
+import { findRollout } from '../../authoring/edits/keep-hashes.ts'
 import { isObject } from '../../base/is-object.ts'
 import type { Targeting } from '../../evaluation/model/model.ts'
 
@@ -24,7 +24,7 @@ export function replaceFallthroughs(patch: object, stored: object): object {
 function replaceFallthrough(settings: object, stored: Targeting): object {
   const patch: { readonly fallthrough?: unknown } = replaceKind(settings, stored, 'fallthrough', serveKinds)
   const { fallthrough } = patch
-  const former = rolloutOf(stored.fallthrough)?.release
+  const former = findRollout(stored.fallthrough)?.release
   if (!former || !isObject(fallthrough) || !isObject(fallthrough.rollout)) return patch
   const { schedule, release: sent } = fallthrough.rollout
   if (schedule !== null && !isObject(sent)) return patch

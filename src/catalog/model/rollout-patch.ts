@@ -1,6 +1,6 @@
 import { arrangeWeights } from '../../authoring/edits/arrange-weights.ts'
 import { isDefaultStickiness } from '../../authoring/edits/default-stickiness.ts'
-import { rolloutOf } from '../../authoring/edits/keep-hashes.ts'
+import { findRollout } from '../../authoring/edits/keep-hashes.ts'
 import { FlagsError, type IssueCause } from '../../base/errors.ts'
 import { isOnAt, weightsInForce } from '../../evaluation/compile/time/schedule.ts'
 import { patchIn, settingsIn } from '../../evaluation/model/effective-settings.ts'
@@ -46,7 +46,7 @@ export function rolloutPatch(flag: FlagDefinition, request: RolloutRequest, nowM
   const { environment, keepExisting, algorithm, bucketBy, weights, at } = request
   const targeting = inEnvironment(flag, environment)
   const atMs = at === undefined ? nowMs : Date.parse(at)
-  const stored = rolloutOf(targeting.fallthrough)
+  const stored = findRollout(targeting.fallthrough)
   const wanted = weights ?? buildWeights(flag, request, targeting, atMs)
   const serve = weightsServe(
     arrangeWeights(wanted, stored ? weightsOf(targeting.fallthrough, atMs) : []),
@@ -58,7 +58,8 @@ export function rolloutPatch(flag: FlagDefinition, request: RolloutRequest, nowM
   const hashed = algorithm === undefined ? split : withAlgorithm(split, algorithm, targeting.fallthrough)
   const fallthrough = at === undefined ? fallthroughPatch(hashed) : withStep(targeting.fallthrough, hashed, at)
   const patch: { fallthrough: object; rules?: object } = { fallthrough }
-  if (isImplied) patch.fallthrough = { ...fallthrough, rollout: { ...rolloutOf(fallthrough as Serve), bucketBy: null } }
+  if (isImplied)
+    patch.fallthrough = { ...fallthrough, rollout: { ...findRollout(fallthrough as Serve), bucketBy: null } }
   if (keepExisting !== undefined) {
     const former = { flag, targeting, weights: currentWeights(targeting.fallthrough, nowMs) }
     // While the flag is off, nobody has the feature. A rule would later hand it to all existing users.

@@ -2,8 +2,8 @@ import { coverageWarnings } from '../../authoring/warnings/coverage-warnings.ts'
 import { idleStepWarnings } from '../../authoring/warnings/idle-step-warnings.ts'
 import { scheduleWarnings } from '../../authoring/warnings/schedule-warnings.ts'
 import { splitWarnings } from '../../authoring/warnings/split-warnings.ts'
-import { newWarnings } from '../../authoring/warnings/warning.ts'
-import { othersAfter, segmentWarningsOf, type Warning, warningsOf } from '../../authoring/warnings/warnings.ts'
+import { findNewWarnings } from '../../authoring/warnings/warning.ts'
+import { lintFlag, lintSegment, overlayChanges, type Warning } from '../../authoring/warnings/warnings.ts'
 import { warningsOfCodeMax } from '../../base/limits.ts'
 import type { Steps, YieldEvery } from '../../base/pauses/steps.ts'
 import type { Existing } from '../../evaluation/compile/check/check-references.ts'
@@ -86,7 +86,7 @@ export function createWarningCollector({
     result: Existing,
     former?: FlagDefinition,
   ) => [
-    ...warningsOf(flag, permissions.others(others)),
+    ...lintFlag(flag, permissions.others(others)),
     ...scheduleWarnings(flag, wallMs()),
     ...ofClients(flag, permissions, result, former),
   ]
@@ -120,7 +120,7 @@ export function createWarningCollector({
       const byKey = new Map(flags as [string, FlagDefinition | null][])
       written.set(name, byKey)
       yield
-      others.set(name, othersAfter(ruleset.others(name), byKey))
+      others.set(name, overlayChanges(ruleset.others(name), byKey))
     }
     for (const { kind, namespace, key, before, after } of changes) {
       if (after === null) continue
@@ -135,14 +135,14 @@ export function createWarningCollector({
               existing,
               (before ?? undefined) as FlagDefinition | undefined,
             )
-          : segmentWarningsOf(definition as SegmentDefinition)
+          : lintSegment(definition as SegmentDefinition)
       if (kind === 'flag' && before)
         found.push(...placed('flags', key, ofChange(after as FlagDefinition, before as FlagDefinition)))
       found.push(
         ...placed(
           `${kind}s`,
           key,
-          newWarnings(warn(after, write.after), () => (before ? warn(before, write.before) : [])),
+          findNewWarnings(warn(after, write.after), () => (before ? warn(before, write.before) : [])),
         ),
       )
     }
@@ -175,7 +175,7 @@ export function createWarningCollector({
   return {
     ofDraft: withDependents('flag', ownOfFlag),
     ofFlag: withDependents('flag', onlyNew(ownOfFlag)),
-    ofSegment: withDependents('segment', onlyNew(segmentWarningsOf)),
+    ofSegment: withDependents('segment', onlyNew(lintSegment)),
     ofDependents,
     ofChanges: (changes, permissions) => yieldEvery(steps(changes, permissions)),
   }
@@ -183,7 +183,9 @@ export function createWarningCollector({
 
 function onlyNew<T extends object>(warn: Warn<T>): Warn<T> {
   return (resource, permissions, former) =>
-    newWarnings(warn(resource, permissions, former), () => (former ? warn(permissions.flag(former), permissions) : []))
+    findNewWarnings(warn(resource, permissions, former), () =>
+      former ? warn(permissions.flag(former), permissions) : [],
+    )
 }
 
 function findSurroundings(ruleset: Ruleset, changes: readonly ResourceChange[]): Surroundings {

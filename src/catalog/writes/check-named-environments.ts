@@ -1,6 +1,6 @@
-import { findReplacedTargeting, targetingOf } from '../../authoring/edits/copy-settings.ts'
-import { withSettingsIn } from '../../authoring/edits/with-settings.ts'
-import { renamedVariations, withOwnRenamed, withRenamed } from '../../authoring/warnings/renamed-variations.ts'
+import { completeTargeting, findReplacedTargeting } from '../../authoring/edits/copy-settings.ts'
+import { withEnvironmentSettings } from '../../authoring/edits/with-settings.ts'
+import { findRenamedVariations, withOwnRenamed, withRenamed } from '../../authoring/warnings/renamed-variations.ts'
 import type { Warning } from '../../authoring/warnings/warning.ts'
 import { resourceKey } from '../../base/register-keys.ts'
 import { defaultEnvironment, settingsIn } from '../../evaluation/model/effective-settings.ts'
@@ -42,7 +42,7 @@ export function* checkNamedEnvironments(write: PendingWrite): Iterable<Finding |
 function findVariationLoss(change: ResourceChange): VariationLoss | [] {
   const [before, after] = [change.before as FlagDefinition | null, change.after as FlagDefinition]
   const lostNames = Object.keys(before?.variations ?? {}).filter((name) => !Object.hasOwn(after.variations, name))
-  return before && lostNames.length > 0 ? { change, lostNames, newNames: renamedVariations(before, after) } : []
+  return before && lostNames.length > 0 ? { change, lostNames, newNames: findRenamedVariations(before, after) } : []
 }
 
 function findUnnamed(
@@ -75,7 +75,7 @@ function findUnnamed(
   const copy = (flag: FlagDefinition, name: string) => {
     const replaced = Object.entries(findReplacedTargeting(before, flag, name))
     const usable = replaced.filter(([property, value]) => value !== undefined && !isBroken({ [property]: value }))
-    return usable.length > 0 ? withSettingsIn(flag, name, Object.fromEntries(usable)) : flag
+    return usable.length > 0 ? withEnvironmentSettings(flag, name, Object.fromEntries(usable)) : flag
   }
   const declared = ruleset.startingOff(namespace).filter(isUnnamed)
   const keep = (flag: object) => declared.reduce(copy, restore(flag as FlagDefinition))
@@ -128,7 +128,9 @@ function isSwitched(before: FlagDefinition, after: FlagDefinition): boolean {
 function servedSettings(flag: FlagDefinition, environment: string): object {
   const settings = settingsIn(flag, environment)
   const { enabled, switchSchedule, targeting } = settings
-  return canBeOn(settings) ? { enabled, switchSchedule, ...targetingOf(settings) } : { off: targeting.offVariation }
+  return canBeOn(settings)
+    ? { enabled, switchSchedule, ...completeTargeting(settings) }
+    : { off: targeting.offVariation }
 }
 
 function usesDeleted(settings: Targeting, namespace: string, deleted: ReadonlySet<string>): boolean {

@@ -1,5 +1,5 @@
 import type { Command } from 'commander'
-import { stepPlace, stepWords } from '../../authoring/description/step-words.ts'
+import { describeStep, locateStep } from '../../authoring/description/step-words.ts'
 import { isObject } from '../../base/is-object.ts'
 import { printable } from '../../base/text/printable.ts'
 import { UsageError } from '../../config/option-parser.ts'
@@ -167,24 +167,24 @@ function rowsOf(response: object): string[][] {
 function stepRow(step: Step, all: readonly Step[]): string[] {
   const { kind, outcome, op, subject, details } = step
   if (kind === 'switch') return ['Switch', outcome ? 'on' : 'off', '']
-  const place = stepPlace(step, all) || 'Error'
+  const place = locateStep(step, all) || 'Error'
   // The attribute by which a percentage splits: `company is missing, so the last weight applies`.
   const [, effect] = /^the subject is missing, (.*)/.exec(details ?? '') ?? []
   if (effect !== undefined) return [place, 'missing', `${subject} is missing, ${effect.replace('weight', 'variation')}`]
   const none = op === undefined ? 'nothing' : 'no'
   const result = outcome === null ? none : typeof outcome === 'string' ? outcome : outcome ? 'yes' : 'no'
-  return [place, result, kindWords[kind]?.(step) ?? stepWords(step)]
+  return [place, result, kindWords[kind]?.(step) ?? describeStep(step)]
 }
 
 /** Steps that the page labels in a column of its own. */
 const kindWords: Partial<Record<Step['kind'], (step: Step) => string>> = {
   rule: ({ subject, details }) => details ?? (subject === undefined ? 'the whole rule' : `the rule ${subject}`),
-  serve: (step) => (step.op === undefined ? 'is the variation that it serves' : stepWords(step)),
+  serve: (step) => (step.op === undefined ? 'is the variation that it serves' : describeStep(step)),
   all: () => 'all of these conditions',
   any: () => 'any of these conditions',
   not: () => 'the opposite of this condition',
   segment: ({ subject }) => `in segment ${toSharedKey(subject ?? '')}`,
-  listed: (step) => `${stepWords(step)} is ${step.at.endsWith('excluded') ? 'excluded' : 'included'}`,
+  listed: (step) => `${describeStep(step)} is ${step.at.endsWith('excluded') ? 'excluded' : 'included'}`,
 }
 
 function textOf(value: unknown): string {

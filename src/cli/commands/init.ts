@@ -1,6 +1,6 @@
 import type { Command } from 'commander'
 import type { z } from 'zod'
-import { counted } from '../../authoring/description/words.ts'
+import { pluralize } from '../../authoring/description/words.ts'
 import { allNamespaces } from '../../base/register-keys.ts'
 import { firstNames, parseList } from '../../base/text/list-text.ts'
 import type { initReport } from '../../schemas/environments.ts'
@@ -82,9 +82,9 @@ async function readPartialProtections(api: ApiClient, plan: Report) {
 function describePlan({ environments, namespaces }: Report): string {
   const lines = environments.map(({ name, created, flags, on }) => {
     if (!created) return `  ${name}: already declared`
-    return `  ${name}: new${flags > 0 ? `; separate on/off state for ${counted(flags, 'flag')} (${on} on)` : ''}`
+    return `  ${name}: new${flags > 0 ? `; separate on/off state for ${pluralize(flags, 'flag')} (${on} on)` : ''}`
   })
   const effect =
     'Users keep getting the same values. Scripts that change flags without naming an environment will fail.'
-  return `${[`Plan for ${counted(namespaces.length, 'namespace')} and all future ones:`, ...lines, effect].join('\n')}\n`
+  return `${[`Plan for ${pluralize(namespaces.length, 'namespace')} and all future ones:`, ...lines, effect].join('\n')}\n`
 }

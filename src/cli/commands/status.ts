@@ -1,6 +1,6 @@
 import type { Command } from 'commander'
 import { changeVerb } from '../../authoring/description/entry-text.ts'
-import { counted } from '../../authoring/description/words.ts'
+import { pluralize } from '../../authoring/description/words.ts'
 import { clusterNow } from '../../base/cluster-clock.ts'
 import { allNamespaces } from '../../base/register-keys.ts'
 import { firstNames } from '../../base/text/list-text.ts'
@@ -84,7 +84,7 @@ function nodeRows({ self, members, ruleset, hints = [] }: ApiResponse<'mesh'>): 
   const others = members.filter(({ id, state }) => id !== self.id && state !== 'left')
   const odd = others.filter(({ state, root }) => state !== 'alive' || root !== ruleset.root)
   return [
-    `${others.length - odd.length + 1} of ${counted(others.length + 1, 'node')} alive with the same flags`,
+    `${others.length - odd.length + 1} of ${pluralize(others.length + 1, 'node')} alive with the same flags`,
     ...odd.map(
       ({ name, address, state }) =>
         `${name || address} ${state === 'alive' ? 'last reported other flags' : `is ${state}`}`,

@@ -1,5 +1,5 @@
 import { type Command, Option } from 'commander'
-import { listed } from '../../authoring/description/words.ts'
+import { joinWithAnd } from '../../authoring/description/words.ts'
 import type { Impact } from '../../authoring/impact/impact.ts'
 import { CommandError, RejectedError } from '../command-error.ts'
 import { formatImpact } from '../output/impact-text.ts'
@@ -38,7 +38,7 @@ export class DryRunFinished extends Error {
   describe(environment: string | undefined): string {
     const { impact, approvals = [] } = this.report
     const environments = [...new Set(approvals.map((approval) => approval.environment))]
-    const approval = environments.length > 0 ? ` The change needs approval in ${listed(environments)}.` : ''
+    const approval = environments.length > 0 ? ` The change needs approval in ${joinWithAnd(environments)}.` : ''
     const who = formatImpact(impact) || 'This node is too old to say who is affected.\n'
     return `${who}${warningsOf(this.report, environment)}Dry run: nothing was changed.${approval}\n`
   }

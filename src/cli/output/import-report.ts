@@ -1,4 +1,4 @@
-import { type ChangedSetting, changeText, describeChanges } from '../../authoring/description/describe-changes.ts'
+import { type ChangedSetting, describeChanges, formatChange } from '../../authoring/description/describe-changes.ts'
 import { summarizeChanges } from '../../authoring/description/summarize-changes.ts'
 import type { Impact } from '../../authoring/impact/impact.ts'
 import { clusterNow } from '../../base/cluster-clock.ts'
@@ -160,7 +160,7 @@ const lineCharactersMax = 100
 function listPaths(before: object, after: object): readonly string[] {
   return describeChanges(before, after).flatMap((changed) => {
     const { path, removed, added } = changed
-    const line = `    ${printable(changeText(changed))}`
+    const line = `    ${printable(formatChange(changed))}`
     if (removed.length < 2 && added.length < 2 && line.length <= lineCharactersMax) return [line]
     return [`    ${path}:`, ...listDetails(changed)]
   })

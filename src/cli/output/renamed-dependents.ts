@@ -1,5 +1,5 @@
 import { createMergePatch } from '../../authoring/edits/merge-edits.ts'
-import { renamedVariations, withRenamed } from '../../authoring/warnings/renamed-variations.ts'
+import { findRenamedVariations, withRenamed } from '../../authoring/warnings/renamed-variations.ts'
 import { isObject } from '../../base/is-object.ts'
 import type { Flag, FlagDefinition, Json } from '../../evaluation/model/model.ts'
 import { sameJson } from '../../evaluation/model/values/same-json.ts'
@@ -22,7 +22,7 @@ export async function renamedDependents(
   const flags = await readPages<Flag>(api, 'flags', { namespace })
   for (const [key, patch] of removing) {
     const flag = flags.find((one) => one.key === key)
-    const names = flag ? renamedVariations(flag, { variations: patched(flag, patch) }) : new Map<string, string>()
+    const names = flag ? findRenamedVariations(flag, { variations: patched(flag, patch) }) : new Map<string, string>()
     for (const other of names.size === 0 ? [] : flags) {
       const renamed = withRenamed(other, key, names)
       if (patches.has(other.key) || sameJson(renamed, other)) continue

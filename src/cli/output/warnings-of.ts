@@ -1,5 +1,5 @@
-import { withoutEnvironment } from '../../authoring/description/part-labels.ts'
-import { warningTexts } from '../../authoring/description/warning-text.ts'
+import { splitEnvironmentPath } from '../../authoring/description/part-labels.ts'
+import { formatWarnings } from '../../authoring/description/warning-text.ts'
 import type { Warning } from '../../authoring/warnings/warnings.ts'
 import { printable } from '../../base/text/printable.ts'
 import type { Flag } from '../../evaluation/model/model.ts'
@@ -18,7 +18,7 @@ export function warningsOf(response: unknown, environment?: string): string {
 function withCommand(warning: Warning, { key, namespace }: Pick<Partial<Flag>, 'key' | 'namespace'>): Warning {
   const { algorithm, path, message } = warning
   if (algorithm === undefined || key === undefined) return warning
-  const { environment = 'default' } = withoutEnvironment(path)
+  const { environment = 'default' } = splitEnvironmentPath(path)
   const scope = `${namespace === 'default' ? '' : ` -n ${namespace}`} -e ${environment}`
   return {
     ...warning,
@@ -28,7 +28,7 @@ function withCommand(warning: Warning, { key, namespace }: Pick<Partial<Flag>, '
 
 /** Returns a line for each message, with the places that it concerns. */
 export function warningLines(warnings: readonly Pick<Warning, 'path' | 'message'>[]): string {
-  return warningTexts(warnings)
+  return formatWarnings(warnings)
     .map((text) => `warning: ${printable(text)}\n`)
     .join('')
 }

@@ -1,6 +1,6 @@
-import { pathLabel, withoutEnvironment, withoutResource } from '../../authoring/description/part-labels.ts'
-import { warningText } from '../../authoring/description/warning-text.ts'
-import { capitalized, isSentence } from '../../authoring/description/words.ts'
+import { pathLabel, splitEnvironmentPath, splitResourcePath } from '../../authoring/description/part-labels.ts'
+import { formatWarning } from '../../authoring/description/warning-text.ts'
+import { capitalize, isSentence } from '../../authoring/description/words.ts'
 import type { InputIssue } from '../../base/errors.ts'
 import { count } from '../components/format.ts'
 import { taskTexts } from '../texts/tasks.ts'
@@ -10,16 +10,16 @@ const t = taskTexts.faults
 /** Describes an issue that the node found in a flag or an imported file, in the dashboard's wording. */
 export function issueWords(issue: InputIssue): string {
   // Only warnings have a code.
-  if ('code' in issue) return warningText(issue)
+  if ('code' in issue) return formatWarning(issue)
   const { path, message } = issue
   if (isSentence(message)) return message
-  const { resource = '', key: subject = capitalized(resource), rest } = withoutResource(path)
-  const { environment } = withoutEnvironment(rest)
+  const { resource = '', key: subject = capitalize(resource), rest } = splitResourcePath(path)
+  const { environment } = splitEnvironmentPath(rest)
   const name = pathLabel(rest)
   const said = path.endsWith('.segment') && issue.cause?.code === 'WRONG_FORMAT' ? t.noSegment : translated(issue)
   const part = [name, environment && t.inEnvironment(environment)].filter(Boolean).join(' ')
   const place = [subject, part].filter(Boolean).join(', ')
-  return place === '' ? capitalized(said) : `${place}: ${said}`
+  return place === '' ? capitalize(said) : `${place}: ${said}`
 }
 
 /** Warnings after a message, which covers a part of the page. */
@@ -35,7 +35,7 @@ export function withWarnings(text: string, warnings: readonly InputIssue[]): str
 
 /** Describes an issue next to its field: `At most 1,000`. */
 export function fieldIssue(issue: InputIssue): string {
-  return capitalized(translated(issue))
+  return capitalize(translated(issue))
 }
 
 /** Separates the issues that a node reports as one text, such as `rules[0].if.segment refers to …; rules[1] …`. */

@@ -1,5 +1,5 @@
-import { describeNextStep, describeSettings, variationText } from '../../authoring/description/settings-text.ts'
-import { uncapitalized } from '../../authoring/description/words.ts'
+import { describeNextStep, describeSettings, formatVariation } from '../../authoring/description/settings-text.ts'
+import { uncapitalize } from '../../authoring/description/words.ts'
 import { settingsIn } from '../../evaluation/model/effective-settings.ts'
 import type { FlagDefinition } from '../../evaluation/model/model.ts'
 import { servedIn } from '../../evaluation/model/served.ts'
@@ -8,7 +8,7 @@ import { texts } from '../texts.ts'
 
 /** Describes what users get at a time, within a sentence: `production is on for 75%`. */
 export function servedWords(flag: FlagDefinition, environment: string, atMs: number): string {
-  return texts.proposals.serves(uncapitalized(describeSettings(flag, environment, atMs)), environment)
+  return texts.proposals.serves(uncapitalize(describeSettings(flag, environment, atMs)), environment)
 }
 
 /** Describes what users get, and the next step: `On for 40% (60% from Thu 09:00 CET)`. */
@@ -22,5 +22,5 @@ export function stateWords(flag: FlagDefinition, environment: string, nowMs: num
 export function describeOffValue(flag: FlagDefinition, environment: string): string | undefined {
   const { offVariation } = settingsIn(flag, environment).targeting
   if (offVariation === undefined || flag.variations[offVariation] === false) return undefined
-  return texts.flags.offServing(variationText(flag, offVariation))
+  return texts.flags.offServing(formatVariation(flag, offVariation))
 }

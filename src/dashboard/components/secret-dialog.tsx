@@ -1,5 +1,5 @@
 import { useState } from 'preact/hooks'
-import { capitalized } from '../../authoring/description/words.ts'
+import { capitalize } from '../../authoring/description/words.ts'
 import type { Issue } from '../api/client.ts'
 import { texts } from '../texts.ts'
 import { Button } from './button.tsx'
@@ -36,7 +36,7 @@ export function SecretDialog({ heading, secret, warnings = [], onClose }: Secret
   return (
     <Dialog key="secret" heading={heading} onClose={() => (isCopied ? onClose() : setLeaving(true))}>
       {warnings.map(({ message }) => (
-        <p class="note">{capitalized(message)}</p>
+        <p class="note">{capitalize(message)}</p>
       ))}
       <p>{t.text}</p>
       <textarea

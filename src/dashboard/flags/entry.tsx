@@ -1,13 +1,13 @@
 import type { ComponentChildren } from 'preact'
 import {
   changeVerb,
-  environmentSentence,
+  describeEnvironmentEntry,
+  describeProposedKeys,
+  describeScheduledEntry,
   proposalVerb,
-  proposedKeys,
-  scheduledSentences,
 } from '../../authoring/description/entry-text.ts'
 import { reachesEnvironment } from '../../authoring/description/reaches-environment.ts'
-import { isolated } from '../../authoring/description/words.ts'
+import { isolateBidi } from '../../authoring/description/words.ts'
 import { isProduction } from '../../base/production.ts'
 import { describeSegmentKey, toSharedKey } from '../../evaluation/model/override-keys.ts'
 import { servedIn } from '../../evaluation/model/served.ts'
@@ -47,11 +47,11 @@ export function Entry({ entry, showsKey, hasDetails, children }: EntryProps) {
   const linked = reached.find(isProduction) ?? reached.find((name) => name === environment.value) ?? reached[0]
   // If a write changed several environments, its summary describes the one that the link opens.
   const changed = all.toSorted((a, b) => Number(b.environment === linked) - Number(a.environment === linked))
-  const [first, ...more] = changed.length > 0 ? joinHeadline(changed) : scheduledSentences(entry)
+  const [first, ...more] = changed.length > 0 ? joinHeadline(changed) : describeScheduledEntry(entry)
   const killedIn = entry.stops?.find(({ held, action }) => held && action === 'off')?.environment
   const remedy = killedIn === undefined && remedyOf(entry)
   const isUpdate = entry.before !== null && entry.after !== null
-  const sentence = entry.kind === 'grant' ? grantText(entry) : environmentSentence(entry, exactTime)
+  const sentence = entry.kind === 'grant' ? grantText(entry) : describeEnvironmentEntry(entry, exactTime)
   const change = entry.kind === 'proposal' ? proposalVerb(entry) : isUpdate && first ? first.summary : undefined
   const stops = loggedStopTexts(entry.stops, first !== undefined)
   return (
@@ -164,10 +164,10 @@ export function Moment({ at }: { readonly at: string }) {
 /** Shows the author, reason and age of a change. The node only matters in a conflict. */
 export function Who({ entry: { actor, node, reason, at, conflict, approval } }: { readonly entry: AuditEntry }) {
   const said = [
-    isolated(actor.name),
+    isolateBidi(actor.name),
     conflict && t.at(nodeName(node)),
     approval && approvalText(approval),
-    reason && `“${isolated(reason)}”`,
+    reason && `“${isolateBidi(reason)}”`,
   ]
     .filter(Boolean)
     .join(', ')
@@ -184,7 +184,9 @@ function approvalText(approval: NonNullable<AuditEntry['approval']>): string {
   if (!('by' in approval)) return because[approval.because]
   // The key sees no names, or an earlier release applied a proposal without approvals.
   if (approval.by.length === 0) return texts.proposals.fromProposal
-  return approvedBy(approval.by.map(({ name, comment }) => isolated(name) + (comment ? ` “${isolated(comment)}”` : '')))
+  return approvedBy(
+    approval.by.map(({ name, comment }) => isolateBidi(name) + (comment ? ` “${isolateBidi(comment)}”` : '')),
+  )
 }
 
 function Subject({ entry, linked }: { readonly entry: AuditEntry; readonly linked: string | undefined }) {
@@ -201,7 +203,7 @@ function Subject({ entry, linked }: { readonly entry: AuditEntry; readonly linke
   if (kind === 'proposal')
     return (
       <>
-        {t.kinds[kind]} <KeyLink name={proposedKeys(entry) ?? key} to={proposalPath(key)} />
+        {t.kinds[kind]} <KeyLink name={describeProposedKeys(entry) ?? key} to={proposalPath(key)} />
       </>
     )
   return (

@@ -1,5 +1,5 @@
 import { useEffect, useMemo, useState } from 'preact/hooks'
-import { warningTexts } from '../../authoring/description/warning-text.ts'
+import { formatWarnings } from '../../authoring/description/warning-text.ts'
 import { describeImpact } from '../../authoring/impact/describe-impact.ts'
 import type { Impact } from '../../authoring/impact/impact.ts'
 import type { Warning } from '../../authoring/warnings/warning.ts'
@@ -86,7 +86,7 @@ export function ImpactPreview({ path, method, query, body, headers, isBrief }: P
       {error && <p class="quiet">{texts.notLoaded.preview}</p>}
       {error && !isBrief && <ErrorMessage problem={error} />}
       {impact && <ImpactList impact={impact} />}
-      {!isBrief && warningTexts(warnings).map((warning) => <p class="note">{warning}</p>)}
+      {!isBrief && formatWarnings(warnings).map((warning) => <p class="note">{warning}</p>)}
     </section>
   )
 }

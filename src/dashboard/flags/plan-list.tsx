@@ -1,5 +1,5 @@
 import type { PlanLine } from '../../authoring/description/schedule-lines.ts'
-import { capitalized } from '../../authoring/description/words.ts'
+import { capitalize } from '../../authoring/description/words.ts'
 
 /** Shows the steps and the guards of a release. */
 export function PlanList({ label, lines }: { readonly label: string; readonly lines: readonly PlanLine[] }) {
@@ -7,7 +7,7 @@ export function PlanList({ label, lines }: { readonly label: string; readonly li
     <ol class="plan" aria-label={label}>
       {lines.map((line) => (
         <li>
-          <span class="quiet">{capitalized(line.label)}</span> <bdi>{capitalized(line.text)}</bdi>
+          <span class="quiet">{capitalize(line.label)}</span> <bdi>{capitalize(line.text)}</bdi>
         </li>
       ))}
     </ol>

@@ -1,5 +1,5 @@
 import { describeShares } from '../../authoring/description/settings-text.ts'
-import { capitalized } from '../../authoring/description/words.ts'
+import { capitalize } from '../../authoring/description/words.ts'
 import { rolloutIn, servedIn } from '../../evaluation/model/served.ts'
 import { stopOrigin } from '../../evaluation/model/stop.ts'
 import type { ListedStop } from '../../schemas/stops.ts'
@@ -83,7 +83,7 @@ function StopLine({ stop, isLinked, hasActions, shownIn = stop.environment }: St
       <b>{isRollout ? stateAt(describeShares(flag, servedIn(flag, shownIn, now.value).weights)) : t.stopped}</b>
       <EnvironmentBadge name={environment} />
       <p>
-        <bdi>{author === stop.by ? author : capitalized(author)}</bdi> {t.deeds[action]}{' '}
+        <bdi>{author === stop.by ? author : capitalize(author)}</bdi> {t.deeds[action]}{' '}
         <bdi class="mono">{isLinked ? <a href={flagPath(key)}>{key}</a> : key}</bdi>, <Ago at={at} />
         {cause && (
           <>

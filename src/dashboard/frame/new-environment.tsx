@@ -1,6 +1,6 @@
 import { signal } from '@preact/signals'
 import { useState } from 'preact/hooks'
-import { firstSettings } from '../../authoring/edits/copy-settings.ts'
+import { createInitialSettings } from '../../authoring/edits/copy-settings.ts'
 import { pathOf } from '../api/client.ts'
 import { SelectField, TextField } from '../components/fields.tsx'
 import { FormDialog } from '../components/form-dialog.tsx'
@@ -38,7 +38,7 @@ function Naming() {
     if (from === inherited) show({ text: t.doneInheriting(name) })
     else if (from === '' || all.length === 0) show({ text: t.done(name) })
     else {
-      const patches = Object.fromEntries(all.map((flag) => [flag.key, firstSettings(flag, from)]))
+      const patches = Object.fromEntries(all.map((flag) => [flag.key, createInitialSettings(flag, from)]))
       await changeFlags(patches, { environment: name, done: t.done(name) })
     }
     chooseEnvironment(name)

@@ -1,5 +1,5 @@
 import { signal } from '@preact/signals'
-import { environmentsAffected } from '../../authoring/edits/affected.ts'
+import { findAffectedEnvironments } from '../../authoring/edits/affected.ts'
 import { clusterNow } from '../../base/cluster-clock.ts'
 import { settingsIn } from '../../evaluation/model/effective-settings.ts'
 import { canBeOn } from '../../evaluation/model/stop.ts'
@@ -25,7 +25,7 @@ export function needsApproval(
   if (!after) return names.length > 0
   // Changes of a flag that is off take effect when it is turned on.
   const states = before && edit === 'indirect' ? [before, after] : [after]
-  const affected = before ? environmentsAffected(before, after, names, clusterNow()) : names
+  const affected = before ? findAffectedEnvironments(before, after, names, clusterNow()) : names
   return affected.some((name) => states.some((flag) => canBeOn(settingsIn(flag, name))))
 }
 

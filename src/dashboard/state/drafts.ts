@@ -1,9 +1,9 @@
 import { computed, effect, signal } from '@preact/signals'
 import { useEffect } from 'preact/hooks'
-import { environmentsAffected } from '../../authoring/edits/affected.ts'
-import { clashes, createMergePatch, merged, withPart } from '../../authoring/edits/merge-edits.ts'
-import { changedParts, partsOf, pathIn } from '../../authoring/edits/parts.ts'
-import { renamedVariations, withRenamed } from '../../authoring/warnings/renamed-variations.ts'
+import { findAffectedEnvironments } from '../../authoring/edits/affected.ts'
+import { createMergePatch, findEditConflicts, mergeEdits, withPart } from '../../authoring/edits/merge-edits.ts'
+import { diffParts, splitIntoParts, toPartPath } from '../../authoring/edits/parts.ts'
+import { findRenamedVariations, withRenamed } from '../../authoring/warnings/renamed-variations.ts'
 import { clusterNow } from '../../base/cluster-clock.ts'
 import { isObject } from '../../base/is-object.ts'
 import { rolledOut, servedIn } from '../../evaluation/model/served.ts'
@@ -34,7 +34,7 @@ export const draft = computed(() => drafts.value.get(`${namespace.value}|${openK
 /** Returns the draft of a flag if it affects the environment. */
 export function draftIn({ namespace, key }: Pick<Flag, 'namespace' | 'key'>, environment: string): Draft | undefined {
   const held = drafts.value.get(`${namespace}|${key}`)
-  return held && environmentsAffected(held.base, held.mine, [environment]).length > 0 ? held : undefined
+  return held && findAffectedEnvironments(held.base, held.mine, [environment]).length > 0 ? held : undefined
 }
 
 /** The open flag with the unsaved changes. */
@@ -63,9 +63,9 @@ export function setPart(name: string, value: unknown): void {
   const flag = shown.peek()
   const base = draft.peek()?.base ?? flag
   if (!flag || !base) return
-  const path = pathIn(environment.peek(), name)
-  const inherits = path !== name && partsOf(flag).has(name)
-  const isRestored = sameJson(value, []) && !partsOf(base).has(path) && !inherits
+  const path = toPartPath(environment.peek(), name)
+  const inherits = path !== name && splitIntoParts(flag).has(name)
+  const isRestored = sameJson(value, []) && !splitIntoParts(base).has(path) && !inherits
   reviseIfChanged(base, withPart(flag, path, isRestored ? undefined : value))
 }
 
@@ -83,8 +83,8 @@ export function stateIn(flag: Flag, environment: string): { readonly enabled: bo
 export function switchDraft({ base, mine }: Draft, enabled: boolean): void {
   const name = environment.peek()
   const isRestored = servedIn(base, name, clusterNow()).enabled === enabled
-  const parts = isRestored ? partsOf(base) : new Map([[pathIn(name, 'enabled'), enabled]])
-  const switches = ['enabled', 'switchSchedule'].map((part) => pathIn(name, part))
+  const parts = isRestored ? splitIntoParts(base) : new Map([[toPartPath(name, 'enabled'), enabled]])
+  const switches = ['enabled', 'switchSchedule'].map((part) => toPartPath(name, part))
   reviseIfChanged(
     base,
     switches.reduce((flag, path) => withPart(flag, path, parts.get(path)), mine),
@@ -93,7 +93,7 @@ export function switchDraft({ base, mine }: Draft, enabled: boolean): void {
 
 /** Ignores differences such as an environment without settings. */
 function reviseIfChanged(base: Flag, next: Flag): void {
-  revise(changedParts(base, next).length > 0 ? next : base)
+  revise(diffParts(base, next).length > 0 ? next : base)
 }
 
 /** Sets metadata of the flag, such as `owner`. Undefined removes it. */
@@ -111,8 +111,8 @@ effect(() => {
   const flag = held && flags.value.get(held.base.key)
   if (!flag || flag.version === held.base.version || !isMine(flag.version)) return
   const { base, mine } = held
-  if (clashes(base, mine, flag).length > 0) return
-  setDraft({ base: flag, mine: merged(base, mine, flag, new Set()) })
+  if (findEditConflicts(base, mine, flag).length > 0) return
+  setDraft({ base: flag, mine: mergeEdits(base, mine, flag, new Set()) })
 })
 
 /** Keeps only the edits since `saved`, as changes of `base`. */
@@ -120,7 +120,7 @@ function removeSaved(saved: Flag, base: Flag, proposalId?: string): void {
   const held = drafts.peek().get(`${saved.namespace}|${saved.key}`)
   if (!held) return
   held.onSaved?.(proposalId)
-  setDraft({ base, mine: merged(saved, held.mine, base, new Set()), onSaved: undefined })
+  setDraft({ base, mine: mergeEdits(saved, held.mine, base, new Set()), onSaved: undefined })
 }
 
 /**
@@ -163,7 +163,7 @@ export function listPatches({ base, mine }: Draft): Readonly<Record<string, obje
 export function renamedIn({ base, mine }: Draft): readonly { readonly before: Flag; readonly after: Flag }[] {
   // JSON from users can have any structure. An outdated draft is merged first.
   const isCurrent = flags.value.get(base.key)?.version === base.version
-  const names = isCurrent && isObject(mine.variations) ? renamedVariations(base, mine) : new Map<string, string>()
+  const names = isCurrent && isObject(mine.variations) ? findRenamedVariations(base, mine) : new Map<string, string>()
   if (names.size === 0) return []
   return [...flags.value.values()]
     .filter(({ key }) => key !== base.key)

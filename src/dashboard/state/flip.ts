@@ -1,7 +1,7 @@
 import { signal } from '@preact/signals'
-import { environmentsAffected } from '../../authoring/edits/affected.ts'
+import { findAffectedEnvironments } from '../../authoring/edits/affected.ts'
 import { withPart } from '../../authoring/edits/merge-edits.ts'
-import { pathIn } from '../../authoring/edits/parts.ts'
+import { toPartPath } from '../../authoring/edits/parts.ts'
 import { clusterNow } from '../../base/cluster-clock.ts'
 import { patchIn, settingsIn } from '../../evaluation/model/effective-settings.ts'
 import { pathOf } from '../api/client.ts'
@@ -18,16 +18,16 @@ import { lastWrite, patchFlag, write } from './writes.ts'
  * that of `default`.
  */
 export function environmentsSwitched(flag: Flag, environment: string, enabled: boolean): readonly string[] {
-  const switched = withPart(flag, pathIn(environment, 'enabled'), enabled)
-  const after = withPart(switched, pathIn(environment, 'switchSchedule'), undefined)
-  return environmentsAffected(flag, after, environments.peek())
+  const switched = withPart(flag, toPartPath(environment, 'enabled'), enabled)
+  const after = withPart(switched, toPartPath(environment, 'switchSchedule'), undefined)
+  return findAffectedEnvironments(flag, after, environments.peek())
 }
 
 /** Returns the environments that a change to the default rule affects. */
 export function environmentsServed(flag: Flag, environment: string, fallthrough: Serve): readonly string[] {
-  return environmentsAffected(
+  return findAffectedEnvironments(
     flag,
-    withPart(flag, pathIn(environment, 'fallthrough'), fallthrough),
+    withPart(flag, toPartPath(environment, 'fallthrough'), fallthrough),
     environments.peek(),
   )
 }

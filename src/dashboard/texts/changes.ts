@@ -1,4 +1,4 @@
-import { counted, listed } from '../../authoring/description/words.ts'
+import { joinWithAnd, pluralize } from '../../authoring/description/words.ts'
 
 /** Recent changes, the audit log, conflicts and undo. */
 export const changesTexts = {
@@ -15,8 +15,8 @@ export const changesTexts = {
     redo: 'Reapply',
     at: (node: string) => `on ${node}`,
     more: (count: number) => `and ${count} more`,
-    many: (count: number, isCut: boolean) => `Import: ${isCut ? 'at least ' : ''}${counted(count, 'change')}`,
-    usersLeftOut: (count: number) => `${counted(count, 'more changed user')}`,
+    many: (count: number, isCut: boolean) => `Import: ${isCut ? 'at least ' : ''}${pluralize(count, 'change')}`,
+    usersLeftOut: (count: number) => `${pluralize(count, 'more changed user')}`,
     lost: 'overwritten by a concurrent change',
     details: 'What changed',
     reasonAdded: 'Reason added',
@@ -50,7 +50,7 @@ export const changesTexts = {
     from: 'From',
     to: 'To',
     verify: 'Verify log',
-    intact: (entries: number) => `Verified ${counted(entries, 'change')}`,
+    intact: (entries: number) => `Verified ${pluralize(entries, 'change')}`,
     broken: 'Verification failed: the log was modified',
     emptyHeading: 'No changes match these filters',
     emptyText: 'The log shows recent changes from all nodes.',
@@ -66,13 +66,13 @@ export const changesTexts = {
   /** Writes that require approval, and their entries in the audit log. */
   proposals: {
     text: 'It takes effect in the protected environment once it is approved.',
-    required: (count: number) => `Changes require ${counted(count, 'approval')}`,
+    required: (count: number) => `Changes require ${pluralize(count, 'approval')}`,
     serves: (state: string, environment: string) => `${environment} is ${state}`,
     propose: 'Propose change',
     proposed: 'Change proposed',
     review: 'Review',
     fromProposal: 'from a proposal',
-    approvedBy: (names: readonly string[]) => `approved by ${listed(names)}`,
+    approvedBy: (names: readonly string[]) => `approved by ${joinWithAnd(names)}`,
     because: {
       emergency: 'emergency, not approved',
       reviewed: 'reviewed elsewhere',

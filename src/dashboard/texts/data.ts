@@ -1,4 +1,4 @@
-import { counted, listed } from '../../authoring/description/words.ts'
+import { joinWithAnd, pluralize } from '../../authoring/description/words.ts'
 
 /** Segments, environments and imports. */
 export const dataTexts = {
@@ -8,8 +8,8 @@ export const dataTexts = {
     who: 'Members',
     usedBy: 'Used by',
     named: (key: string) => `segment ${key}`,
-    included: (count: number) => counted(count, 'included user'),
-    excluded: (count: number) => counted(count, 'excluded user'),
+    included: (count: number) => pluralize(count, 'included user'),
+    excluded: (count: number) => pluralize(count, 'excluded user'),
     includedLabel: 'Included users (one key per line)',
     excludedLabel: 'Excluded users (one key per line)',
     findUser: 'Find a user',
@@ -35,8 +35,10 @@ export const dataTexts = {
     all: 'All environments',
     staysIn: (environment: string) => `Changes stay in ${environment} until you promote them.`,
     reaches: (names: readonly string[]) =>
-      names.length > 0 ? `This segment is shared. Changes reach ${listed(names)}.` : 'No flag uses the shared segment.',
-    hiddenIn: (names: readonly string[]) => `An override applies instead in ${listed(names)}.`,
+      names.length > 0
+        ? `This segment is shared. Changes reach ${joinWithAnd(names)}.`
+        : 'No flag uses the shared segment.',
+    hiddenIn: (names: readonly string[]) => `An override applies instead in ${joinWithAnd(names)}.`,
     override: (environment: string) => `Override in ${environment}`,
     differs: 'Compared with the shared segment:',
     same: 'It is the same as the shared segment.',
@@ -84,9 +86,9 @@ export const dataTexts = {
     counts: (created: number, updated: number, unchanged: number, deleted: number) =>
       `${created} created, ${updated} changed, ${unchanged} unchanged, ${deleted} deleted`,
     leftOut: (shown: number, more: number) =>
-      `The list shows ${counted(shown, 'change')}. The import makes ${more.toLocaleString('en')} more.`,
+      `The list shows ${pluralize(shown, 'change')}. The import makes ${more.toLocaleString('en')} more.`,
     go: 'Import',
-    done: (count: number) => `${counted(count, 'change')} imported`,
+    done: (count: number) => `${pluralize(count, 'change')} imported`,
     changes: { created: 'created', updated: 'changed', deleted: 'deleted' },
   },
 
@@ -96,8 +98,8 @@ export const dataTexts = {
       `The members that this segment has in ${from} are not copied. Promote it separately:`,
     from: 'Compare',
     to: 'with',
-    count: (differing: number, of: number) => `${differing.toLocaleString('en')} of ${counted(of, 'flag')} differ`,
-    shown: (shown: number, of: number) => `${shown.toLocaleString('en')} of ${counted(of, 'difference')}`,
+    count: (differing: number, of: number) => `${differing.toLocaleString('en')} of ${pluralize(of, 'flag')} differ`,
+    shown: (shown: number, of: number) => `${shown.toLocaleString('en')} of ${pluralize(of, 'difference')}`,
     differs: 'Differences',
     allDifferences: 'All differences',
     switchOnly: 'On/off only',
@@ -107,7 +109,11 @@ export const dataTexts = {
     copyTo: (name: string) => `Copy to ${name}`,
     copySelected: (count: number, to: string) => `Copy ${count.toLocaleString('en')} to ${to}…`,
     summary: (on: number, off: number, others: number) =>
-      [on > 0 && `${counted(on, 'flag')} turned on`, off > 0 && `${off} turned off`, others > 0 && `${others} changed`]
+      [
+        on > 0 && `${pluralize(on, 'flag')} turned on`,
+        off > 0 && `${off} turned off`,
+        others > 0 && `${others} changed`,
+      ]
         .filter(Boolean)
         .join(', '),
     endsRollout: 'Ends a running rollout',

@@ -1,9 +1,9 @@
-import { counted, listed } from '../../authoring/description/words.ts'
+import { joinWithAnd, pluralize } from '../../authoring/description/words.ts'
 
 /** The list of flags, the switch and the stale flags. */
 export const flagsTexts = {
   flags: {
-    count: (count: number) => counted(count, 'flag'),
+    count: (count: number) => pluralize(count, 'flag'),
     filter: 'Filter by key or description',
     tag: 'Tag',
     owner: 'Owner',
@@ -11,7 +11,7 @@ export const flagsTexts = {
     changed: (count: number) => `${count.toLocaleString('en')} updated. Refresh`,
     flag: 'Flag',
     day: 'Last 24 h',
-    askedFor: (count: number) => (count === 0 ? 'No evaluations' : counted(count, 'evaluation')),
+    askedFor: (count: number) => (count === 0 ? 'No evaluations' : pluralize(count, 'evaluation')),
     lifecycle: 'Lifecycle',
     lastChange: 'Last change',
     columns: (hidden: number) => (hidden > 0 ? `Columns +${hidden}` : 'Columns'),
@@ -23,11 +23,11 @@ export const flagsTexts = {
     importFlags: 'Import flags',
     addExamples: 'Add example flags',
     examplesAdded: 'Example flags added',
-    examples: (count: number) => counted(count, 'example flag'),
+    examples: (count: number) => pluralize(count, 'example flag'),
     removeExamples: 'Remove examples',
     noMatch: (text: string) => `No flags match “${text}”`,
     noMatchAtAll: 'No flags match these filters',
-    ofAll: (count: number) => `This namespace has ${counted(count, 'flag')}.`,
+    ofAll: (count: number) => `This namespace has ${pluralize(count, 'flag')}.`,
     clear: 'Clear filters',
     switchLabel: (key: string, environment: string) => `${key} in ${environment}`,
     keyLabel: 'Key',
@@ -55,15 +55,15 @@ export const flagsTexts = {
         ? `The flag will be off for all users in ${environment}.`
         : `All users in ${environment} will get ${variation === undefined ? 'the default value in the code' : `the variation ${variation}`}.`,
     onlyDefault: (declared: readonly string[]) =>
-      `This does not affect ${listed(declared)}, only applications that use default.`,
+      `This does not affect ${joinWithAnd(declared)}, only applications that use default.`,
     holds: 'Rollouts stop, and the flag stays off until someone turns it on, even after an import or an undo.',
     inEnvironment: 'Environment',
     reason: 'Reason (shown in the history)',
     reasonShort: 'Reason',
     go: (environment: string) => `Turn off in ${environment}`,
-    switchedOff: (key: string, environments: readonly string[]) => `${key} is off in ${listed(environments)}`,
+    switchedOff: (key: string, environments: readonly string[]) => `${key} is off in ${joinWithAnd(environments)}`,
     unconfirmed: (key: string) => `Still waiting for the cluster to confirm your change to ${key}…`,
-    switchedOn: (key: string, environments: readonly string[]) => `${key} is on in ${listed(environments)}`,
+    switchedOn: (key: string, environments: readonly string[]) => `${key} is on in ${joinWithAnd(environments)}`,
     scheduleEnded: (time: string) => `. This canceled the schedule, whose next step was on ${time}`,
   },
 
@@ -72,7 +72,7 @@ export const flagsTexts = {
     stoppedAt: (shares: string) => `Stopped at ${shares}`,
     pausedAt: (shares: string) => `Paused at ${shares}`,
     deeds: { off: 'turned off', back: 'set back the rollout of', pause: 'paused the rollout of' },
-    more: (count: number) => counted(count, 'earlier stop'),
+    more: (count: number) => pluralize(count, 'earlier stop'),
   },
 
   impact: { heading: 'Who is affected', checking: 'Checking who is affected…', settings: 'Changed settings' },
@@ -82,7 +82,7 @@ export const flagsTexts = {
     heading: (key: string) => `Turn on ${key}?`,
     inherited: (from: string, production: string) => `The settings of ${from} also apply to ${production}.`,
     evaluations: (count: number) =>
-      count === 0 ? 'No evaluations in the last 24 hours.' : `${counted(count, 'evaluation')} in the last 24 hours.`,
+      count === 0 ? 'No evaluations in the last 24 hours.' : `${pluralize(count, 'evaluation')} in the last 24 hours.`,
     partial: 'The counts are incomplete, so there may be more.',
     counting: 'Counting evaluations…',
     go: 'Turn on',

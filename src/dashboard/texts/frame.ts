@@ -1,11 +1,11 @@
-import { counted } from '../../authoring/description/words.ts'
+import { pluralize } from '../../authoring/description/words.ts'
 
 /** The header, the banners, the login and the search. */
 export const frameTexts = {
   header: {
     home: 'Flags, home',
     connectedTo: (node: string) => `Connected to ${node}`,
-    nodes: (healthy: number, of: number) => (healthy === of ? counted(of, 'node') : `${healthy} of ${of} nodes`),
+    nodes: (healthy: number, of: number) => (healthy === of ? pluralize(of, 'node') : `${healthy} of ${of} nodes`),
     agree: (agreeing: number, of: number) => `${agreeing} of ${of} nodes in sync`,
     connecting: 'Connecting',
     cutOff: 'Disconnected',

@@ -1,17 +1,17 @@
-import { counted, listed } from '../../authoring/description/words.ts'
+import { joinWithAnd, pluralize } from '../../authoring/description/words.ts'
 import type { Load } from '../api/types.ts'
 
 /** The nodes, and where a change has arrived. */
 export const meshTexts = {
   arrived: {
     all: (nodes: number) => (nodes === 1 ? 'Saved' : `Saved on ${nodes} nodes`),
-    some: (nodes: number, of: number) => `Saved on ${nodes} of ${counted(of, 'node')}`,
+    some: (nodes: number, of: number) => `Saved on ${nodes} of ${pluralize(of, 'node')}`,
     down: (names: readonly string[]) =>
-      `${names.length > 3 ? counted(names.length, 'node') : listed(names)} ${names.length === 1 ? 'is' : 'are'} down.`,
+      `${names.length > 3 ? pluralize(names.length, 'node') : joinWithAnd(names)} ${names.length === 1 ? 'is' : 'are'} down.`,
   },
 
   mesh: {
-    known: (count: number, name: string) => `${counted(count, 'node')}, as seen by ${name}`,
+    known: (count: number, name: string) => `${pluralize(count, 'node')}, as seen by ${name}`,
     standing: { agrees: 'Healthy', waits: 'Syncing', suspect: 'Not responding', dead: 'Down' },
     legend: { agrees: 'In sync', waits: 'Syncing', suspect: 'Not responding', dead: 'Down' },
     node: 'Node',
@@ -26,7 +26,7 @@ export const meshTexts = {
     load: 'CPU',
     answers: 'Evaluations/s',
     loadText: ({ cpuPercent, memoryMb, evaluationsPerSecond }: Load) =>
-      `${cpuPercent}% of one core, ${memoryMb} MB, ${counted(evaluationsPerSecond, 'evaluation')} per second`,
+      `${cpuPercent}% of one core, ${memoryMb} MB, ${pluralize(evaluationsPerSecond, 'evaluation')} per second`,
     worthALook: 'Needs attention',
     allWell: 'All nodes are healthy.',
     this: 'this node',
@@ -47,6 +47,6 @@ export const meshTexts = {
     suspectText: 'Other nodes are checking it. If none of them reaches it, its status changes to Down.',
     behindHint: (name: string, age: string) => `${name} has been out of sync for ${age}.`,
     behindText: 'It is syncing with the other nodes.',
-    rulesetText: (flags: number, segments: number) => `${counted(flags, 'flag')}, ${counted(segments, 'segment')}`,
+    rulesetText: (flags: number, segments: number) => `${pluralize(flags, 'flag')}, ${pluralize(segments, 'segment')}`,
   },
 } as const

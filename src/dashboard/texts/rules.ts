@@ -1,5 +1,5 @@
 import { operatorWords } from '../../authoring/description/operator-words.ts'
-import { counted } from '../../authoring/description/words.ts'
+import { pluralize } from '../../authoring/description/words.ts'
 
 /** Rules, conditions and differences as sentences. */
 export const rulesTexts = {
@@ -27,6 +27,6 @@ export const rulesTexts = {
   },
 
   change: {
-    showMore: (lines: number) => `Show more (${counted(lines, 'line')})`,
+    showMore: (lines: number) => `Show more (${pluralize(lines, 'line')})`,
   },
 } as const

@@ -1,4 +1,4 @@
-import { counted } from '../../authoring/description/words.ts'
+import { pluralize } from '../../authoring/description/words.ts'
 
 /** `1 flag`, `12 flags` */
 const flagCount = (count: number) => `${count.toLocaleString('en')} flag${count === 1 ? '' : 's'}`
@@ -120,7 +120,7 @@ export const taskTexts = {
     noValue: 'enter at least one value',
     notSaved: 'Not saved yet:',
     notChanged: 'Nothing was changed.',
-    moreWarnings: (count: number) => `${counted(count, 'more warning')}`,
+    moreWarnings: (count: number) => `${pluralize(count, 'more warning')}`,
     noSegment: 'enter a segment key',
   },
   prerequisites: {

@@ -1,4 +1,4 @@
-import { counted, listed } from '../../authoring/description/words.ts'
+import { joinWithAnd, pluralize } from '../../authoring/description/words.ts'
 
 /** The screen with all flags of a user. */
 export const userTexts = {
@@ -9,16 +9,16 @@ export const userTexts = {
     otherTime: 'Another time…',
     time: 'Date and time',
     go: 'Show flags',
-    count: (count: number, environment: string) => `${counted(count, 'flag')} in ${environment}`,
+    count: (count: number, environment: string) => `${pluralize(count, 'flag')} in ${environment}`,
     changed: (count: number, to: string) =>
       count === 0 ? `No differences from ${to}` : `${count.toLocaleString('en')} different from ${to}`,
     segments: (names: readonly string[]) => `in ${names.length === 1 ? 'segment' : 'segments'} ${names.join(', ')}`,
     filter: 'Filter by flag',
-    dependsOn: (names: readonly string[]) => `Depends on ${listed(names)}`,
+    dependsOn: (names: readonly string[]) => `Depends on ${joinWithAnd(names)}`,
     without: (names: readonly string[], variation: string) =>
       `Without ${names.join(' or ')}, the answer would be ${variation}`,
     missing: (count: number) =>
-      `${counted(count, 'answer')} ${count === 1 ? 'depends' : 'depend'} on attributes that your application sends. Enter the ones you know.`,
+      `${pluralize(count, 'answer')} ${count === 1 ? 'depends' : 'depend'} on attributes that your application sends. Enter the ones you know.`,
     update: 'Update answers',
     gets: 'Gets',
     why: 'Reason',

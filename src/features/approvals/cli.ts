@@ -1,6 +1,6 @@
 import { type Command, Option } from 'commander'
 import { listChangedKeys } from '../../authoring/description/entry-text.ts'
-import { scheduleLines } from '../../authoring/description/schedule-lines.ts'
+import { describeSchedule } from '../../authoring/description/schedule-lines.ts'
 import { clusterNow } from '../../base/cluster-clock.ts'
 import { firstNames } from '../../base/text/list-text.ts'
 import { printable } from '../../base/text/printable.ts'
@@ -192,7 +192,7 @@ function plansOf(proposal: Proposal): readonly string[] {
   return changedFlags(proposal)
     .filter((change) => addsSteps(change, 0))
     .map(({ after, environment }) =>
-      formatPlan(after.key, environment, scheduleLines(after, environment, start, utcTime)),
+      formatPlan(after.key, environment, describeSchedule(after, environment, start, utcTime)),
     )
 }
 

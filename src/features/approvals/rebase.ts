@@ -1,4 +1,4 @@
-import { clashes, merged } from '../../authoring/edits/merge-edits.ts'
+import { findEditConflicts, mergeEdits } from '../../authoring/edits/merge-edits.ts'
 import type { ResourceChange } from '../../catalog/model/resource-change.ts'
 import { collectSettings } from '../../catalog/writes/protected-effects.ts'
 import type { FlagDefinition } from '../../evaluation/model/model.ts'
@@ -16,8 +16,8 @@ export function rebased(
 ): object | null | 'outdated' {
   if (before === null || !held) return before === null && !held ? after : 'outdated'
   if (kind === 'segment' || after === null) return sameJson(before, held) ? after : 'outdated'
-  if (clashes(before, after, held).length > 0) return 'outdated'
-  const next = merged(before, after, held, new Set())
+  if (findEditConflicts(before, after, held).length > 0) return 'outdated'
+  const next = mergeEdits(before, after, held, new Set())
   const isAsReviewed = (name: string) => {
     const isSame = (one: object, other: object) =>
       sameJson(collectSettings(one as FlagDefinition, name), collectSettings(other as FlagDefinition, name))

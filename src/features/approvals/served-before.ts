@@ -1,5 +1,5 @@
 import { withPart } from '../../authoring/edits/merge-edits.ts'
-import { pathIn } from '../../authoring/edits/parts.ts'
+import { toPartPath } from '../../authoring/edits/parts.ts'
 import { isObject } from '../../base/is-object.ts'
 import type { ChangeLog } from '../../catalog/audit-log/change-log.ts'
 import type { LogEntry } from '../../catalog/audit-log/log-entry.ts'
@@ -154,5 +154,5 @@ function withServed(flag: FlagDefinition, environment: string, served: FlagDefin
   const names = [...new Set([...Object.keys(then), ...Object.keys(now)])] as (keyof typeof then)[]
   return names
     .filter((name) => !sameJson(then[name], now[name]))
-    .reduce((made, name) => withPart(made, pathIn(environment, name), then[name] ?? null), flag)
+    .reduce((made, name) => withPart(made, toPartPath(environment, name), then[name] ?? null), flag)
 }

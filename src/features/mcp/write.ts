@@ -9,7 +9,7 @@ import {
   type ServerContext,
 } from '@modelcontextprotocol/server'
 import { describeSettings } from '../../authoring/description/settings-text.ts'
-import { kindOfPatches } from '../../authoring/edits/switch-patches.ts'
+import { classifyPatches } from '../../authoring/edits/switch-patches.ts'
 import { clusterNow } from '../../base/cluster-clock.ts'
 import { reasonCharactersMax } from '../../base/limits.ts'
 import type { Flag } from '../../evaluation/model/model.ts'
@@ -111,7 +111,7 @@ function pageOf({ kind, flag, request: { method, query = {} } }: PlannedWrite, {
 /** Sends a change to the node, and returns its effect. Proposes it if other people must approve it. */
 async function written({ kind, effect, request, override }: PlannedWrite, api: AgentApi): Promise<CallToolResult> {
   try {
-    const isSwitchOff = request.method === 'PATCH' && kindOfPatches([request.body]) === 'switch-off'
+    const isSwitchOff = request.method === 'PATCH' && classifyPatches([request.body]) === 'switch-off'
     const response = await (isSwitchOff ? api.request(request) : requestWithImpact(api, request))
     const { impact, warning, warnings } = response
     if (kind === 'segment') return succeeded({ done: effect, impact, warning, warnings })

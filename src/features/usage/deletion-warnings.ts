@@ -1,4 +1,4 @@
-import { counted, listed } from '../../authoring/description/words.ts'
+import { joinWithAnd, pluralize } from '../../authoring/description/words.ts'
 import type { Warning } from '../../authoring/warnings/warning.ts'
 import type { Steps } from '../../base/pauses/steps.ts'
 import { firstNames } from '../../base/text/list-text.ts'
@@ -53,7 +53,7 @@ export function* warnOfDeletions(
     )
     if (sdks.length > 0)
       messages.push(
-        `The ${own.length > 1 ? 'flags' : 'flag'} ${listKeys(own)} may be in use by ${listed(sdks)}. Search your code to be sure.`,
+        `The ${own.length > 1 ? 'flags' : 'flag'} ${listKeys(own)} may be in use by ${joinWithAnd(sdks)}. Search your code to be sure.`,
       )
   }
   return messages.map((message) => ({ code: 'FLAG_IN_USE', path: '', message }))
@@ -79,5 +79,5 @@ function* describeUse(
     detailedMax,
   )
   const senders = firstNames(authors && services.length > 0 ? services : clients, detailedMax)
-  return `The flag ${key} is in use: ${counted(evaluations, 'evaluation')} in ${places} in the last 24 hours${senders && `, by ${senders}`}. Without the flag, services get the default in their code.`
+  return `The flag ${key} is in use: ${pluralize(evaluations, 'evaluation')} in ${places} in the last 24 hours${senders && `, by ${senders}`}. Without the flag, services get the default in their code.`
 }

@@ -1,6 +1,6 @@
 import { createHmac } from 'node:crypto'
-import { changeText, describeChanges } from '../../authoring/description/describe-changes.ts'
-import { entrySummaries } from '../../authoring/description/entry-text.ts'
+import { describeChanges, formatChange } from '../../authoring/description/describe-changes.ts'
+import { summarizeEntryChanges } from '../../authoring/description/entry-text.ts'
 import { shorten } from '../../authoring/description/words.ts'
 import type { Confinement } from '../../base/confinement.ts'
 import { isObject } from '../../base/is-object.ts'
@@ -58,7 +58,7 @@ const heldStates = { off: 'held off', back: 'held at 0 %', pause: 'held paused' 
 /** Returns the differences by path, for programs. */
 function changesIn({ kind, stops }: LogEntry, { before, after }: ChangedDefinitions) {
   if ((kind !== 'flag' && kind !== 'segment') || !isObject(before) || !isObject(after)) return {}
-  const differences = describeChanges(before, after).map(changeText)
+  const differences = describeChanges(before, after).map(formatChange)
   const texts = [...differences, ...loggedStopTexts(stops, differences.length > 0, heldStates)]
   let left = changesCharactersMax
   const changes = texts.filter((text) => {
@@ -74,7 +74,7 @@ function changesIn({ kind, stops }: LogEntry, { before, after }: ChangedDefiniti
 function summaryIn(entry: LogEntry, { before, after }: ChangedDefinitions) {
   if (!summarizedKinds.has(entry.kind)) return {}
   const definitions = { before: isObject(before) ? before : null, after: isObject(after) ? after : null }
-  const lines = entrySummaries({ ...entry, ...definitions, beforeVersion: entry.before }, utcText)
+  const lines = summarizeEntryChanges({ ...entry, ...definitions, beforeVersion: entry.before }, utcText)
   const shown = lines.slice(0, summaryLinesMax).map((line) => shorten(line, summaryCharactersMax))
   const more = lines.length - shown.length
   return lines.length === 0 ? {} : { summary: more > 0 ? [...shown, `${more} more`] : shown }

@@ -1,4 +1,4 @@
-import { environmentsAffected } from '../../authoring/edits/affected.ts'
+import { findAffectedEnvironments } from '../../authoring/edits/affected.ts'
 import type { Confinement } from '../../base/confinement.ts'
 import { allNamespaces } from '../../base/register-keys.ts'
 import type { LogEntry } from '../../catalog/audit-log/log-entry.ts'
@@ -52,7 +52,7 @@ function flagChangeReaches({ log }: Pick<Deps, 'log'>, entry: LogEntry, environm
   // A scheduled step changes no definition.
   if (entry.version === entry.before) return stepsMs(after, environment).includes(Date.parse(entry.at))
   const before = log.definitionBefore(entry) as FlagDefinition | null
-  if (!before || environmentsAffected(before, after, [environment], Date.parse(entry.at)).length > 0) return true
+  if (!before || findAffectedEnvironments(before, after, [environment], Date.parse(entry.at)).length > 0) return true
   return definitionProperties.some((name) => name !== 'variations' && !sameJson(before[name], after[name]))
 }
 

@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { changeText, describeChanges } from '../../../src/authoring/description/describe-changes.ts'
+import { describeChanges, formatChange } from '../../../src/authoring/description/describe-changes.ts'
 import { sameJson } from '../../../src/evaluation/model/values/same-json.ts'
 import { normalized, versions, withoutEmptyEnvironments } from '../../evaluation/changed-definitions.ts'
 import { inputCount } from '../../support/input-count.ts'
@@ -70,7 +70,7 @@ test('texts that look the same have different descriptions', () => {
 
 test('an environment that inherits a setting shows the inherited value', () => {
   const own = { key: 'f', enabled: true, environments: { qa: { enabled: false } } }
-  expect(describeChanges({ key: 'f', enabled: true }, own).map(changeText)).toEqual([
+  expect(describeChanges({ key: 'f', enabled: true }, own).map(formatChange)).toEqual([
     'environments.qa.enabled: true (inherited) -> false',
   ])
 })

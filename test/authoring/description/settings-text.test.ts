@@ -3,7 +3,7 @@ import {
   describeAudience,
   describeNextStep,
   describeSettings,
-  subjectsText,
+  describeSubjects,
 } from '../../../src/authoring/description/settings-text.ts'
 import type { FlagDefinition } from '../../../src/evaluation/model/model.ts'
 
@@ -71,7 +71,7 @@ test('a flag that stays off has no next step', () => {
 
 test('a percentage names what it counts', () => {
   const attributes = ['targetingKey', 'companyId', 'org_id', 'business', 'key', 'account.billingPlan']
-  expect(attributes.map((bucketBy) => subjectsText({ rollout: { weights: [], bucketBy } }))).toEqual([
+  expect(attributes.map((bucketBy) => describeSubjects({ rollout: { weights: [], bucketBy } }))).toEqual([
     'users',
     'companies',
     'orgs',

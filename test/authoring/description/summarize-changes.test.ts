@@ -1,5 +1,9 @@
 import { expect, test } from 'vitest'
-import { changeVerb, environmentSentence, scheduledSentences } from '../../../src/authoring/description/entry-text.ts'
+import {
+  changeVerb,
+  describeEnvironmentEntry,
+  describeScheduledEntry,
+} from '../../../src/authoring/description/entry-text.ts'
 import { summarizeChanges } from '../../../src/authoring/description/summarize-changes.ts'
 
 const share = (weight: number) => [
@@ -79,7 +83,7 @@ test.each([
   ],
   ['Environment production created', { kind: 'environment', after: {} }],
 ])('the audit log says "%s"', (sentence, parts) => {
-  expect(environmentSentence({ ...entry, ...parts }, time)).toBe(sentence)
+  expect(describeEnvironmentEntry({ ...entry, ...parts }, time)).toBe(sentence)
 })
 
 test('an undo restores a deleted flag, and rolls back a changed one', () => {
@@ -97,5 +101,5 @@ test('a scheduled step says what it has changed', () => {
     at: next.at,
     after: flagWith({ schedule: [next] }),
   }
-  expect(scheduledSentences(logged)).toEqual([{ environment: undefined, summary: 'On for 10% → On for 50%' }])
+  expect(describeScheduledEntry(logged)).toEqual([{ environment: undefined, summary: 'On for 10% → On for 50%' }])
 })

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { warningText } from '../../../src/authoring/description/warning-text.ts'
+import { formatWarning } from '../../../src/authoring/description/warning-text.ts'
 
 test.each([
   [
@@ -26,5 +26,5 @@ test.each([
   ['', 'the segment is empty', 'The segment is empty.'],
   ['fallthrough', 'Services will not receive pay.', 'Services will not receive pay.'],
 ])('the warning at "%s" is a sentence without a path', (path, message, sentence) => {
-  expect(warningText({ path, message })).toBe(sentence)
+  expect(formatWarning({ path, message })).toBe(sentence)
 })

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { environmentsAffected } from '../../../src/authoring/edits/affected.ts'
+import { findAffectedEnvironments } from '../../../src/authoring/edits/affected.ts'
 import type { FlagDefinition } from '../../../src/evaluation/model/model.ts'
 
 const flag: FlagDefinition = {
@@ -12,6 +12,6 @@ const flag: FlagDefinition = {
 
 test('a flag that web pages no longer receive changes in all environments, and a new description in none', () => {
   const known = ['default', 'production']
-  expect(environmentsAffected(flag, { ...flag, availableTo: ['server'] }, known)).toEqual(known)
-  expect(environmentsAffected(flag, { ...flag, description: 'new' }, known)).toEqual([])
+  expect(findAffectedEnvironments(flag, { ...flag, availableTo: ['server'] }, known)).toEqual(known)
+  expect(findAffectedEnvironments(flag, { ...flag, description: 'new' }, known)).toEqual([])
 })

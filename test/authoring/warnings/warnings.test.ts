@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { segmentWarningsOf, warningsOf } from '../../../src/authoring/warnings/warnings.ts'
+import { lintFlag, lintSegment } from '../../../src/authoring/warnings/warnings.ts'
 import { parseFlag, parseSegment } from '../../../src/evaluation/compile/check/parse.ts'
 import type { Condition } from '../../../src/evaluation/model/model.ts'
 import { joinPath } from '../../../src/evaluation/model/values/well-formed.ts'
@@ -17,7 +17,7 @@ const flagOf = (more: object) =>
 /** Returns the code and path of each warning. */
 function warned(more: object, others: readonly object[] = []): string[] {
   const known = othersIn(others.map((other) => parseFlag('default', other)))
-  return warningsOf(flagOf(more), known).map(({ code, path }) => `${code} ${path}`)
+  return lintFlag(flagOf(more), known).map(({ code, path }) => `${code} ${path}`)
 }
 
 const on = { variation: 'on' }
@@ -83,7 +83,7 @@ test.each<[what: string, flag: object, warning: string]>([
     `RULE_HIDDEN environments.qa.rules[1] ${hiding('environments.qa.rules[0] ("all")')}`,
   ],
 ])('a flag that serves %s says what will happen, and what to do', (_what, flag, warning) => {
-  const reported = warningsOf(flagOf(flag), othersIn([])).map(({ code, path, message }) => `${code} ${path} ${message}`)
+  const reported = lintFlag(flagOf(flag), othersIn([])).map(({ code, path, message }) => `${code} ${path} ${message}`)
   expect(reported).toContain(warning)
   expect(reported).toHaveLength(1)
 })
@@ -229,8 +229,7 @@ test('a condition that never matches causes a warning, in a rule and in a segmen
   for (const condition of nobody) {
     expect(warned({ rules: [{ if: condition, serve: on }] })).toEqual(['NEVER_HOLDS rules[0].if'])
   }
-  const segment = (more: object) =>
-    segmentWarningsOf(parseSegment('default', { key: 's', ...more })).map(({ code }) => code)
+  const segment = (more: object) => lintSegment(parseSegment('default', { key: 's', ...more })).map(({ code }) => code)
   expect(segment({ if: { any: [] } })).toEqual(['NEVER_HOLDS'])
   expect(segment({ excluded: ['x'] })).toEqual(['SEGMENT_EMPTY'])
   expect(segment({ included: ['x'] })).toEqual([])
@@ -249,7 +248,7 @@ test('a variation whose value does not have the type of the flag causes a warnin
 
 test('a rollout says how many get the variation where its coverage takes some away', () => {
   const fallthrough = { rollout: { coverage: 2_000, weights: half } }
-  const [warning] = warningsOf(flagOf({ fallthrough }), othersIn([]))
+  const [warning] = lintFlag(flagOf({ fallthrough }), othersIn([]))
   expect(warning).toEqual({
     code: 'ROLLOUT_SMALLER',
     path: 'fallthrough.rollout.coverage',
@@ -267,7 +266,7 @@ test.each([
     variation: index === 0 ? 'on' : 'off',
     weight: one,
   }))
-  const [warning] = warningsOf(flagOf({ fallthrough: { rollout: { ...hash, weights } } }), othersIn([]))
+  const [warning] = lintFlag(flagOf({ fallthrough: { rollout: { ...hash, weights } } }), othersIn([]))
   expect(warning?.message).toEqual(message === undefined ? undefined : expect.stringContaining(message))
 })
 
@@ -281,7 +280,7 @@ test('a coverage alone says how many take part, and makes no share smaller', () 
 test('a prerequisite that always fails causes a warning in its environment', () => {
   const g = { key: 'g', enabled: true, environments: { prod: { enabled: false } } }
   const others = othersIn([parseFlag('default', g)])
-  expect(warningsOf(flagOf({ prerequisites, environments: { prod: {} } }), others)).toEqual([
+  expect(lintFlag(flagOf({ prerequisites, environments: { prod: {} } }), others)).toEqual([
     {
       code: 'PREREQUISITE_NEVER_MET',
       path: 'prerequisites[0]',
@@ -314,21 +313,21 @@ test.each<[what: string, flag: object, isReported: boolean]>([
 
 test('the warnings of an isolated environment and of an empty segment recommend a solution', () => {
   const others = othersIn([parseFlag('default', { key: 'g', environments: { production: {} } })])
-  expect(warningsOf(flagOf({ environments: { prod: {} } }), others)[0]?.message).toBe(
+  expect(lintFlag(flagOf({ environments: { prod: {} } }), others)[0]?.message).toBe(
     'is in no other flag, and is similar to production: check the spelling',
   )
   const segment = parseSegment('default', { key: 's' })
-  expect(segmentWarningsOf(segment)).toEqual([
+  expect(lintSegment(segment)).toEqual([
     {
       code: 'SEGMENT_EMPTY',
       path: '',
       message: 'the segment is empty: add users or a condition',
     },
   ])
-  expect(segmentWarningsOf({ ...segment, if: { any: [] } })).toEqual([
+  expect(lintSegment({ ...segment, if: { any: [] } })).toEqual([
     { code: 'NEVER_HOLDS', path: 'if', message: 'never matches, so the segment is empty' },
   ])
-  expect(segmentWarningsOf({ ...segment, if: { all: [] } })).toEqual([])
+  expect(lintSegment({ ...segment, if: { all: [] } })).toEqual([])
 })
 
 test('warnings hold for every context: a hidden rule never decides, and an unserved variation is never returned', () => {
@@ -343,7 +342,7 @@ test('warnings hold for every context: a hidden rule never decides, and an unser
         segments,
       )
       for (const flag of ruleset.flags('default')) {
-        const warnings = warningsOf(flag, ruleset.others('default'))
+        const warnings = lintFlag(flag, ruleset.others('default'))
         const suspects = warnings
           .filter(({ code }) => code === 'RULE_HIDDEN' || code === 'NEVER_HOLDS')
           .map(({ path }) => `rule-${/^rules\[(\d+)\]/.exec(path)?.[1]}`)

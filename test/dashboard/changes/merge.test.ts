@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { clashes, createMergePatch, merged } from '../../../src/authoring/edits/merge-edits.ts'
-import { changedParts } from '../../../src/authoring/edits/parts.ts'
+import { createMergePatch, findEditConflicts, mergeEdits } from '../../../src/authoring/edits/merge-edits.ts'
+import { diffParts } from '../../../src/authoring/edits/parts.ts'
 import { applyMergePatch as apply } from '../../../src/catalog/model/merge-patch.ts'
 import { sameJson } from '../../../src/evaluation/model/values/same-json.ts'
 
@@ -51,8 +51,8 @@ test('what only one of two changed is kept, whoever it was, and nothing else is 
     owner: 'payments',
     environments: { production: { enabled: true }, staging: { enabled: true } },
   }
-  expect(clashes(base, mine, theirs)).toEqual([])
-  expect(merged(base, mine, theirs, new Set())).toEqual({
+  expect(findEditConflicts(base, mine, theirs)).toEqual([])
+  expect(mergeEdits(base, mine, theirs, new Set())).toEqual({
     key: 'a',
     owner: 'payments',
     tags: ['x', 'y'],
@@ -64,17 +64,19 @@ test('where both changed the same and not alike, somebody chooses', () => {
   const base = { owner: 'web', description: 'a' }
   const mine = { owner: 'payments', description: 'b' }
   const theirs = { owner: 'search', description: 'b' }
-  expect(clashes(base, mine, theirs)).toEqual([{ path: 'owner', before: 'web', after: 'payments', theirs: 'search' }])
-  expect(merged(base, mine, theirs, new Set())).toEqual(mine)
-  expect(merged(base, mine, theirs, new Set(['owner']))).toEqual(theirs)
+  expect(findEditConflicts(base, mine, theirs)).toEqual([
+    { path: 'owner', before: 'web', after: 'payments', theirs: 'search' },
+  ])
+  expect(mergeEdits(base, mine, theirs, new Set())).toEqual(mine)
+  expect(mergeEdits(base, mine, theirs, new Set(['owner']))).toEqual(theirs)
 })
 
 test('a merge with an unchanged flag gives ours, and ours merged into theirs differs from theirs in what we changed alone', () => {
   fc.assert(
     fc.property(flag, flag, flag, (base, mine, theirs) => {
-      expect(changedParts(merged(base, mine, base, new Set()), mine)).toEqual([])
-      const ours = changedParts(base, mine).map(({ path }) => path)
-      const differing = changedParts(theirs, merged(base, mine, theirs, new Set())).map(({ path }) => path)
+      expect(diffParts(mergeEdits(base, mine, base, new Set()), mine)).toEqual([])
+      const ours = diffParts(base, mine).map(({ path }) => path)
+      const differing = diffParts(theirs, mergeEdits(base, mine, theirs, new Set())).map(({ path }) => path)
       expect(differing.filter((path) => !ours.includes(path))).toEqual([])
     }),
   )

@@ -1,17 +1,17 @@
 import { expect, test } from 'vitest'
-import { segmentWarningsOf, warningsOf } from '../../../src/authoring/warnings/warnings.ts'
+import { lintFlag, lintSegment } from '../../../src/authoring/warnings/warnings.ts'
 import { parseFlag, parseSegment } from '../../../src/evaluation/compile/check/parse.ts'
 import { othersIn } from '../testbed.ts'
 
 /** Returns the messages of all warnings about a flag. */
 function warned(more: object): string[] {
-  return warningsOf(parseFlag('default', { key: 'f', enabled: true, ...more }), othersIn([])).map(
+  return lintFlag(parseFlag('default', { key: 'f', enabled: true, ...more }), othersIn([])).map(
     ({ message }) => message,
   )
 }
 
 const segmentOf = (more: object) =>
-  segmentWarningsOf(parseSegment('default', { key: 's', ...more })).map(({ message }) => message)
+  lintSegment(parseSegment('default', { key: 's', ...more })).map(({ message }) => message)
 
 test.each([
   [{ rolloutPercentage: 0.25 }, '"on" goes to 0.25 % of the users. For 25 %, set the percentage 25.'],

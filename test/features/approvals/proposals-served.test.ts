@@ -1,5 +1,5 @@
 import { afterEach, expect, test, vi } from 'vitest'
-import { changeText, describeChanges } from '../../../src/authoring/description/describe-changes.ts'
+import { describeChanges, formatChange } from '../../../src/authoring/description/describe-changes.ts'
 import { adminKey } from '../../http/access-keys.ts'
 import { createPeopleTestbed, type PeopleTestbed } from '../../http/signed-in.ts'
 
@@ -33,7 +33,7 @@ async function shownBy(node: PeopleTestbed, path: string, body: object): Promise
   const read = (await node.as(node.session('bob'), 'GET', `/proposals/${id}`)).json
   const { changes } = read as { readonly changes: readonly Shown[] }
   return changes.flatMap(({ kind, key, before, after }) =>
-    describeChanges(before ?? null, after ?? null).map((one) => `${kind} ${key} ${changeText(one)}`),
+    describeChanges(before ?? null, after ?? null).map((one) => `${kind} ${key} ${formatChange(one)}`),
   )
 }
 

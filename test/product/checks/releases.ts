@@ -1,4 +1,4 @@
-import { findRelease, percentageOf, splitSchedule } from '../../../src/authoring/releases/plan.ts'
+import { findRelease, splitSchedule, sumPercentage } from '../../../src/authoring/releases/plan.ts'
 import { rolloutIn, servedIn } from '../../../src/evaluation/model/served.ts'
 import { describeStep } from '../../support/generators/steps.ts'
 import type { State } from '../state.ts'
@@ -16,7 +16,7 @@ function* listReleases({ served, atMs }: State) {
     if (!rollout || !release || !enabled) continue
     const id = JSON.stringify([flag.namespace, release.percentages, release.dates])
     const hasPlannedSteps = rollout.waitingSteps !== undefined || splitSchedule(rollout, release).own.length > 0
-    yield { place, id, percentage: percentageOf(weights, release.variation), hasPlannedSteps }
+    yield { place, id, percentage: sumPercentage(weights, release.variation), hasPlannedSteps }
   }
 }
 

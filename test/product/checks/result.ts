@@ -1,4 +1,4 @@
-import { percentageOf } from '../../../src/authoring/releases/plan.ts'
+import { sumPercentage } from '../../../src/authoring/releases/plan.ts'
 import { defaultEnvironment, settingsIn } from '../../../src/evaluation/model/effective-settings.ts'
 import type { EnvironmentSettings, Flag, FlagDefinition } from '../../../src/evaluation/model/model.ts'
 import { servedIn, weightsOf } from '../../../src/evaluation/model/served.ts'
@@ -43,7 +43,7 @@ function resultIn(flag: Flag, environment: string, { users, targetedUser = users
   const { fallthrough, overrides } = settingsIn(flag, environment).targeting
   return {
     isOn: servedIn(flag, environment, Date.now()).enabled,
-    percentage: percentageOf(weightsOf(fallthrough, Date.now()), 'on'),
+    percentage: sumPercentage(weightsOf(fallthrough, Date.now()), 'on'),
     target: overrides?.targetingKey?.[targetedUser] ?? null,
   }
 }

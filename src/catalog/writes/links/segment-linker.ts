@@ -1,5 +1,5 @@
 import { repointCondition, repointRules } from '../../../authoring/edits/repoint-segments.ts'
-import { withSettingsIn } from '../../../authoring/edits/with-settings.ts'
+import { withEnvironmentSettings } from '../../../authoring/edits/with-settings.ts'
 import type { Steps } from '../../../base/pauses/steps.ts'
 import { defaultEnvironment, listFlagEnvironments, settingsIn } from '../../../evaluation/model/effective-settings.ts'
 import type { Flag, FlagDefinition, Segment, SegmentDefinition } from '../../../evaluation/model/model.ts'
@@ -87,7 +87,7 @@ export class SegmentLinker {
       // An older node can leave a wrong link behind. Repairing it in passing could make a switch-off need approval.
       if (before && !isChanging && sameJson(rules, settingsIn(before, name).targeting.rules)) continue
       const inheritsAgain = isChanging && sameJson(linked, flag.rules)
-      flag = withSettingsIn(flag, name, { rules: inheritsAgain ? undefined : linked })
+      flag = withEnvironmentSettings(flag, name, { rules: inheritsAgain ? undefined : linked })
     }
     return flag
   }

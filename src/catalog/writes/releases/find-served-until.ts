@@ -1,4 +1,4 @@
-import { findRelease, isSameStep, percentageOf, splitSchedule } from '../../../authoring/releases/plan.ts'
+import { findRelease, isSameStep, splitSchedule, sumPercentage } from '../../../authoring/releases/plan.ts'
 import { wallMsOf } from '../../../base/register.ts'
 import { isOnAt } from '../../../evaluation/compile/time/schedule.ts'
 import { listFlagEnvironments, settingsIn } from '../../../evaluation/model/effective-settings.ts'
@@ -48,7 +48,7 @@ export function findServedUntil(
   const { undoes, returnsTo } = findIntent(options, after)
   if (served !== undefined) {
     const share = (flag: FlagDefinition, atMs: number) =>
-      percentageOf(weightsOf(settingsIn(flag, environment).targeting.fallthrough, atMs), release.variation)
+      sumPercentage(weightsOf(settingsIn(flag, environment).targeting.fallthrough, atMs), release.variation)
     // If someone has reduced the share since, only an undo asks for the steps that the clock took back then.
     const isReduced = before && !undoes && share(before, nowMs) < share(after, served)
     return isReduced ? Math.min(served, returnsTo ? wallMsOf(returnsTo) : startMs) : served

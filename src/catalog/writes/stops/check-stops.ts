@@ -1,4 +1,4 @@
-import { withSettingsIn } from '../../../authoring/edits/with-settings.ts'
+import { withEnvironmentSettings } from '../../../authoring/edits/with-settings.ts'
 import type { Warning } from '../../../authoring/warnings/warning.ts'
 import { FlagsError } from '../../../base/errors.ts'
 import { wallMsOf } from '../../../base/register.ts'
@@ -82,7 +82,7 @@ function applyStops(
     if (stop.action === 'off') {
       const wouldBeOn = canBeOn(settingsIn(flag, name))
       if (wouldBeOn || !hasOwnSwitch(flag, name))
-        flag = withSettingsIn(flag, name, { enabled: false, switchSchedule: undefined })
+        flag = withEnvironmentSettings(flag, name, { enabled: false, switchSchedule: undefined })
       if (wouldBeOn) warn('STOP_HOLDS', name, 'enabled', stop, `stays off, because CAUSE. ${advice}`)
     }
     if (!stop.held || !before || intent.isDirect) continue

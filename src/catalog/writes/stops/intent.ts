@@ -1,7 +1,7 @@
 import {
-  environmentsSetting,
-  environmentsTurnedOff,
-  environmentsWhere,
+  filterEnvironments,
+  findSwitchedEnvironments,
+  findTurnedOffEnvironments,
 } from '../../../authoring/edits/switch-patches.ts'
 import { isObject } from '../../../base/is-object.ts'
 import { stopRegisterKey } from '../../../base/register-keys.ts'
@@ -95,11 +95,11 @@ export function killSwitchIntent(action: StopAction, environment: string): Switc
  * before a stop.
  */
 export function intentOfDefinition(body: unknown): SwitchIntent {
-  const on = environmentsSetting(body, true)
+  const on = findSwitchedEnvironments(body, true)
   const read = isObject(body) && /^[0-9a-f]{32}/.exec(String(body.version))?.[0]
   return {
     isDirect: true,
-    turnsOff: environmentsTurnedOff(body),
+    turnsOff: findTurnedOffEnvironments(body),
     decide(stop, environment) {
       if (read && stop.stamp > read) return stop.held ? 'keep' : 'warn'
       return on.includes(environment) ? 'end' : undefined
@@ -109,10 +109,13 @@ export function intentOfDefinition(body: unknown): SwitchIntent {
 
 /** Returns the intent of a merge patch of one flag. */
 export function intentOfPatch(patch: unknown, { hold = false }: { readonly hold?: boolean | undefined } = {}) {
-  const stop = { action: 'off', held: hold, environments: environmentsSetting(patch, false) } as const
+  const stop = { action: 'off', held: hold, environments: findSwitchedEnvironments(patch, false) } as const
   const intent = intentOfDefinition(patch)
   // Pipelines repeat `release` without knowing that someone has turned the flag off.
-  const released = environmentsWhere(patch, ({ fallthrough }) => isObject(fallthrough) && isObject(fallthrough.rollout))
+  const released = filterEnvironments(
+    patch,
+    ({ fallthrough }) => isObject(fallthrough) && isObject(fallthrough.rollout),
+  )
   const decide: SwitchIntent['decide'] = (found, environment) => {
     const verdict = intent.decide?.(found, environment)
     return verdict === 'end' && !found.held && released.includes(environment) ? 'warn' : verdict

@@ -1,5 +1,5 @@
-import { withSettingsIn } from '../../../authoring/edits/with-settings.ts'
-import { atTime } from '../../../authoring/releases/states.ts'
+import { withEnvironmentSettings } from '../../../authoring/edits/with-settings.ts'
+import { advanceRollout } from '../../../authoring/releases/states.ts'
 import { parseInstant } from '../../../evaluation/compile/time/instant.ts'
 import { weightsInForce } from '../../../evaluation/compile/time/schedule.ts'
 import { defaultEnvironment, environmentsWith, settingsIn } from '../../../evaluation/model/effective-settings.ts'
@@ -27,11 +27,11 @@ export function withoutPendingSteps(
   let result = flag
   for (const property of ['fallthrough', 'rules'] as const) {
     if (sameJson(frozen[property], { fallthrough, rules }[property])) continue
-    result = withSettingsIn(result, environment, { [property]: frozen[property] })
+    result = withEnvironmentSettings(result, environment, { [property]: frozen[property] })
     for (const name of others) {
       const settings = settingsIn(flag, name)
       if (canBeOn(settings) || declared.includes(name))
-        result = withSettingsIn(result, name, { [property]: settings.targeting[property] })
+        result = withEnvironmentSettings(result, name, { [property]: settings.targeting[property] })
     }
   }
   return result
@@ -70,13 +70,13 @@ export function withFormerPercentages(
     if (!stored || !('rollout' in stored) || sameJson(pickShares(stored), pickShares(serve))) return undefined
     if (!stored.rollout.weights.every(({ variation }) => Object.hasOwn(after.variations, variation))) return undefined
     const earlier = wayBack && serve && constant(serve, wayBack.thenMs)
-    if (earlier && isReduction(atTime(stored.rollout, wayBack.nowMs), earlier, next.offVariation))
+    if (earlier && isReduction(advanceRollout(stored.rollout, wayBack.nowMs), earlier, next.offVariation))
       return earlier === serve ? undefined : earlier
     hasKept = true
     return withNewGuards(stored, serve)
   }
   const fallthrough = limit(former.fallthrough, next.fallthrough)
-  const result = fallthrough ? withSettingsIn(after, environment, { fallthrough }) : after
+  const result = fallthrough ? withEnvironmentSettings(after, environment, { fallthrough }) : after
   const rules = next.rules?.flatMap((rule) => {
     const stored = former.rules?.find((other) => isSameRule(other, rule))?.serve
     // Such a rule restores an earlier percentage.
@@ -86,7 +86,7 @@ export function withFormerPercentages(
   })
   const hasOtherRules = next.rules?.some((rule, index) => rule !== rules?.[index])
   return {
-    flag: hasOtherRules ? withSettingsIn(result, environment, { rules }) : result,
+    flag: hasOtherRules ? withEnvironmentSettings(result, environment, { rules }) : result,
     hasKept: hasKept || rules?.length !== next.rules?.length,
   }
 }

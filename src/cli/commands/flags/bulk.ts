@@ -1,6 +1,6 @@
 import type { Command } from 'commander'
-import { warningPlace } from '../../../authoring/description/warning-text.ts'
-import { capitalized } from '../../../authoring/description/words.ts'
+import { locateWarning } from '../../../authoring/description/warning-text.ts'
+import { capitalize } from '../../../authoring/description/words.ts'
 import type { Impact } from '../../../authoring/impact/impact.ts'
 import type { Warning } from '../../../authoring/warnings/warnings.ts'
 import { printable } from '../../../base/text/printable.ts'
@@ -163,7 +163,7 @@ async function undo({ api, namespace }: Session, body: Readonly<Record<string, u
 function textOf(report: Report, isDryRun: boolean): string {
   const { created, updated, deleted, kept = [], approvals = [] } = report
   const stays = kept
-    .map(({ path, message }) => `${printable(capitalized(warningPlace(path)))} stays: it ${printable(message)}\n`)
+    .map(({ path, message }) => `${printable(capitalize(locateWarning(path)))} stays: it ${printable(message)}\n`)
     .join('')
   const start = isDryRun ? 'An undo would have this effect' : 'Undone'
   return `${formatImpact(report.impact)}${start}: ${created} restored, ${updated} changed, ${deleted} deleted.\n${stays}${warningsOf(report)}${warningLines(approvals.map(needsApproval))}`

@@ -1,6 +1,6 @@
 import { type Command, Option } from 'commander'
-import { describeShares, percentText, subjectsText } from '../../../authoring/description/settings-text.ts'
-import { rolloutOf } from '../../../authoring/edits/keep-hashes.ts'
+import { describeShares, describeSubjects, formatPercent } from '../../../authoring/description/settings-text.ts'
+import { findRollout } from '../../../authoring/edits/keep-hashes.ts'
 import { findBucket, findRuleIndex } from '../../../authoring/edits/rule-percentages.ts'
 import { clusterNow } from '../../../base/cluster-clock.ts'
 import { parseList } from '../../../base/text/list-text.ts'
@@ -97,7 +97,7 @@ export function addRolloutCommand(program: Command, start: Start): void {
         held &&
         (rule === undefined
           ? rolloutIn(held, environment ?? 'default')
-          : rolloutOf(findRule(held, rule, environment)?.serve))
+          : findRollout(findRule(held, rule, environment)?.serve))
       const ended = endedSchedule(key, replaced?.schedule ?? [])
       const flag = (await api.request(request).catch(explainRejection)) as FlagDefinition
       const kept = keepExisting === undefined ? '' : ' Existing users keep their variation.'
@@ -114,13 +114,13 @@ function rolloutText(flag: FlagDefinition, environment = 'default', at?: string)
   const { bucketBy = 'targetingKey', coverage = bucketsCount } = rollout ?? {}
   const { weights } = servedIn(flag, environment, at === undefined ? clusterNow() : Date.parse(at))
   const shares = describeShares(flag, weights)
-  const subjects = subjectsText(rollout && { rollout })
+  const subjects = describeSubjects(rollout && { rollout })
   const counted = shares.endsWith('%') || subjects !== 'users' ? ` of ${subjects}` : ''
   const { offVariation } = settingsIn(flag, environment).targeting
   const keyless = weightWithoutSubject(rollout?.weights ?? [], { ...flag, offVariation })
   const sentences = [
     `Set ${flag.key} to ${shares}${counted}${placeOf(environment)}${timeOf(at)}.`,
-    coverage !== bucketsCount && `The rollout includes only ${percentText(coverage)} of the ${subjects}.`,
+    coverage !== bucketsCount && `The rollout includes only ${formatPercent(coverage)} of the ${subjects}.`,
     bucketBy !== 'targetingKey' &&
       coverage > 0 &&
       // Each vendor has its own rule for these users.
@@ -139,8 +139,8 @@ function ruleText(flag: FlagDefinition, name: string, environment = 'default', a
   const rule = findRule(flag, name, environment)
   const bucket = rule && findBucket(rule.if)
   const weights = weightsOf(rule?.serve, at === undefined ? clusterNow() : Date.parse(at))
-  const shares = [rolloutOf(rule?.serve) && describeShares(flag, weights), bucket && percentText(bucket.below)]
-  const audience = `${shares.filter(Boolean).join(' within ')} of the ${subjectsText(rule?.serve)} that match rule ${name}`
+  const shares = [findRollout(rule?.serve) && describeShares(flag, weights), bucket && formatPercent(bucket.below)]
+  const audience = `${shares.filter(Boolean).join(' within ')} of the ${describeSubjects(rule?.serve)} that match rule ${name}`
   return printable(`Set ${flag.key} to ${audience}${placeOf(environment)}${timeOf(at)}.`)
 }
 

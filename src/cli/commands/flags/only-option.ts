@@ -1,5 +1,5 @@
 import { Option } from 'commander'
-import { rolloutOf } from '../../../authoring/edits/keep-hashes.ts'
+import { findRollout } from '../../../authoring/edits/keep-hashes.ts'
 import { serveOthersOff, servesOnly } from '../../../authoring/edits/only-targeted.ts'
 import { hasStepsLeft } from '../../../authoring/releases/states.ts'
 import { clusterNow } from '../../../base/cluster-clock.ts'
@@ -36,7 +36,7 @@ export function patchOthers(
         : `--only gives everyone else the off variation, but ${flag.key} has none. Set its offVariation first.`,
     )
   if (only) {
-    const rollout = rolloutOf(targeting.fallthrough)
+    const rollout = findRollout(targeting.fallthrough)
     // The node warns about guarded releases.
     if (rollout && !rollout.guards?.length && hasStepsLeft(rollout, clusterNow()))
       warn('--only cancels the scheduled steps of the rollout')

@@ -1,5 +1,5 @@
 import { useState } from 'preact/hooks'
-import { effectOfRemoval } from '../../../authoring/edits/removed-environment.ts'
+import { previewRemoval } from '../../../authoring/edits/removed-environment.ts'
 import { pathOf } from '../../api/client.ts'
 import { Button } from '../../components/button.tsx'
 import { Menu } from '../../components/menu.tsx'
@@ -16,7 +16,7 @@ const t = taskTexts.environment
 /** A menu to delete an environment with its settings. The dialog names the flags that this turns on or off. */
 export function DeleteEnvironment({ names }: { readonly names: readonly string[] }) {
   const [name, setName] = useState('')
-  const { switched, retargeted } = effectOfRemoval(flags.value.values(), name)
+  const { switched, retargeted } = previewRemoval(flags.value.values(), name)
   async function remove(reason?: string): Promise<void> {
     await write('', pathOf('environments', name), {
       method: 'DELETE',

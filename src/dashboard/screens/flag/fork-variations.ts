@@ -1,5 +1,5 @@
 import { listServable } from '../../../authoring/edits/variations-in-effect.ts'
-import { withSettingsIn } from '../../../authoring/edits/with-settings.ts'
+import { withEnvironmentSettings } from '../../../authoring/edits/with-settings.ts'
 import { withOwnRenamed } from '../../../authoring/warnings/renamed-variations.ts'
 import { isObject } from '../../../base/is-object.ts'
 import { pickTargeting, settingsIn } from '../../../evaluation/model/effective-settings.ts'
@@ -39,5 +39,5 @@ export function forkVariations(
   const targeting = pickTargeting(settingsIn(after, environment).targeting)
   const renamed = withOwnRenamed(targeting, newNames)
   const changed = targetingProperties.filter((property) => !sameJson(renamed[property], targeting[property]))
-  return withSettingsIn({ ...after, variations }, environment, pickProperties(renamed, changed))
+  return withEnvironmentSettings({ ...after, variations }, environment, pickProperties(renamed, changed))
 }

@@ -1,5 +1,5 @@
 import { useEffect, useState } from 'preact/hooks'
-import { isolated } from '../../../authoring/description/words.ts'
+import { isolateBidi } from '../../../authoring/description/words.ts'
 import { isInEffect } from '../../../base/is-in-effect.ts'
 import { clientName } from '../../../base/text/client-name.ts'
 import type { ApiResponse } from '../../../schemas/responses.ts'
@@ -104,6 +104,6 @@ function revertedText({ switch: result }: Receipt, enabled: boolean): string | u
   if (!result) return undefined
   const { environment, nodesOn, nodesOff, next, replacedBy } = result
   if ((enabled ? nodesOff : nodesOn) > 0)
-    return t.reverted(enabled ? 'off' : 'on', environment, replacedBy && isolated(replacedBy.actor))
+    return t.reverted(enabled ? 'off' : 'on', environment, replacedBy && isolateBidi(replacedBy.actor))
   return !enabled && next?.enabled ? t.planned(environment, exactTime(next.at)) : undefined
 }

@@ -1,5 +1,5 @@
 import { useState } from 'preact/hooks'
-import { environmentsAffected } from '../../../authoring/edits/affected.ts'
+import { findAffectedEnvironments } from '../../../authoring/edits/affected.ts'
 import { clusterNow } from '../../../base/cluster-clock.ts'
 import { settingsIn } from '../../../evaluation/model/effective-settings.ts'
 import { Problem } from '../../api/client.ts'
@@ -55,7 +55,7 @@ function Bar({ draft }: { readonly draft: Draft }) {
   const isFlipping = [...flipping.value.keys()].some((name) => name.startsWith(`${base.key}|`))
   // The verdict on a correction arrives later. Until then, the node validates the save.
   const isRejected = verdict.value?.problem !== undefined && verdict.value.draft === draft
-  const affected = environmentsAffected(base, mine, environments.value, clusterNow())
+  const affected = findAffectedEnvironments(base, mine, environments.value, clusterNow())
   const choices = findLaunchChoices(draft, environment.value)
   const touchesProduction = affected.some(isProduction)
   const needsMerge = problem instanceof Problem && problem.status === 412

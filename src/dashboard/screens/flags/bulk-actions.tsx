@@ -1,8 +1,8 @@
 import { useMemo, useState } from 'preact/hooks'
-import { environmentsAffected } from '../../../authoring/edits/affected.ts'
+import { findAffectedEnvironments } from '../../../authoring/edits/affected.ts'
 import { withSettings } from '../../../authoring/edits/copy-settings.ts'
 import { withPart } from '../../../authoring/edits/merge-edits.ts'
-import { pathIn } from '../../../authoring/edits/parts.ts'
+import { toPartPath } from '../../../authoring/edits/parts.ts'
 import type { Flag } from '../../api/types.ts'
 import { SelectField, TextField } from '../../components/fields.tsx'
 import { ReasonDialog } from '../../components/reason-dialog.tsx'
@@ -78,7 +78,7 @@ function ChangeDialog({ action, keys, onClose }: ChangeDialogProps) {
       const flag = flags.peek().get(key)
       if (!flag || target === undefined) return []
       if (action !== 'copy') return environmentsSwitched(flag, target, action === 'on')
-      return environmentsAffected(flag, withSettings(flag, from, target), environments.peek())
+      return findAffectedEnvironments(flag, withSettings(flag, from, target), environments.peek())
     })
     return [...new Set(affected)].filter(isProduction)
   }, [keys.join(), action, from, target])
@@ -88,7 +88,7 @@ function ChangeDialog({ action, keys, onClose }: ChangeDialogProps) {
       ? flag
       : action === 'copy'
         ? withSettings(flag, from, target)
-        : withPart(flag, pathIn(from, 'enabled'), action === 'on')
+        : withPart(flag, toPartPath(from, 'enabled'), action === 'on')
   const patches = Object.fromEntries(chosen.map((flag) => [flag.key, patchOf(action, flag, value)]))
   const place = { environment: target, ...(action === 'copy' && { from }) }
   async function change(reason: string): Promise<void> {

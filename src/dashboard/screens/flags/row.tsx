@@ -1,5 +1,5 @@
 import { describeAudience } from '../../../authoring/description/settings-text.ts'
-import { uncapitalized } from '../../../authoring/description/words.ts'
+import { uncapitalize } from '../../../authoring/description/words.ts'
 import { servedIn } from '../../../evaluation/model/served.ts'
 import type { Flag } from '../../api/types.ts'
 import { describeOffValue } from '../../changes/served-words.ts'
@@ -75,7 +75,7 @@ function InEnvironment({ flag, name }: { readonly flag: Flag; readonly name: str
   const { enabled } = servedIn(flag, name, now.value)
   const text = enabled
     ? describeAudience(flag, name, now.value)
-    : uncapitalized(describeOffValue(flag, name) ?? texts.off)
+    : uncapitalize(describeOffValue(flag, name) ?? texts.off)
   return (
     <div class="env">
       <Switch flag={flag} environment={name} enabled={enabled} />

@@ -1,4 +1,4 @@
-import { merged } from '../../../authoring/edits/merge-edits.ts'
+import { mergeEdits } from '../../../authoring/edits/merge-edits.ts'
 import type { SegmentDefinition } from '../../api/types.ts'
 
 type Edited = Partial<SegmentDefinition>
@@ -13,5 +13,5 @@ export function mergeSegments(base: Edited, mine: Edited, theirs: Edited): Edite
     const users = [...new Set([...kept, ...added])]
     return users.length > 0 ? users : undefined
   }
-  return { ...merged(base, mine, theirs, new Set()), included: listOf('included'), excluded: listOf('excluded') }
+  return { ...mergeEdits(base, mine, theirs, new Set()), included: listOf('included'), excluded: listOf('excluded') }
 }

@@ -1,5 +1,5 @@
 import { describeCondition, joinPieces } from '../../../authoring/description/describe-rule.ts'
-import { rangeOf, stepPlace, stepWords } from '../../../authoring/description/step-words.ts'
+import { describeStep, findRange, locateStep } from '../../../authoring/description/step-words.ts'
 import type { Step } from '../../../evaluation/compile/explain/trace.ts'
 import { settingsIn } from '../../../evaluation/model/effective-settings.ts'
 import { toSharedKey } from '../../../evaluation/model/override-keys.ts'
@@ -69,13 +69,13 @@ export function reasonOf(flag: Flag, environment: string, result: UserResult): s
   const { steps = [], reason = '', errorDetails, detail } = result
   if (detail ?? errorDetails) return detail ?? errorDetails ?? ''
   const unmet = steps.find(({ kind, outcome }) => kind === 'prerequisite' && outcome === false)
-  if (unmet) return `${texts.tryIt.kinds.prerequisite}: ${stepWords(unmet)}`
+  if (unmet) return `${texts.tryIt.kinds.prerequisite}: ${describeStep(unmet)}`
   const rule = steps.findLast(({ kind, outcome }) => kind === 'rule' && outcome === true)
   const split = steps.findLast(({ kind }) => kind === 'rollout')
   const index = Number(/rules\[(\d{1,4})\]/.exec(rule?.at ?? '')?.[1] ?? -1)
   const condition = settingsIn(flag, environment).targeting.rules?.[index]?.if
   const words = [
-    rule && condition && `${stepPlace(rule, steps)}: ${joinPieces(describeCondition(condition, overviewAt()))}`,
+    rule && condition && `${locateStep(rule, steps)}: ${joinPieces(describeCondition(condition, overviewAt()))}`,
     split && shareWords(split),
   ]
   // A split that gives everyone the same variation explains nothing.
@@ -85,8 +85,8 @@ export function reasonOf(flag: Flag, environment: string, result: UserResult): s
 }
 
 function shareWords(split: Step): string {
-  const [from, to] = rangeOf(split) ?? []
-  if (from === undefined || to === undefined) return stepWords(split)
+  const [from, to] = findRange(split) ?? []
+  if (from === undefined || to === undefined) return describeStep(split)
   if (from === 0) return to === 100 ? '' : t.inFirst(to)
   return to === 100 ? t.notInFirst(from) : t.between(from, to)
 }

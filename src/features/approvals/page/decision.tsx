@@ -1,6 +1,6 @@
 import { useRef, useState } from 'preact/hooks'
 import { useLocation } from 'preact-iso/router'
-import { clashes, merged } from '../../../authoring/edits/merge-edits.ts'
+import { findEditConflicts, mergeEdits } from '../../../authoring/edits/merge-edits.ts'
 import { ask } from '../../../dashboard/api/client.ts'
 import type { Flag, Proposal } from '../../../dashboard/api/types.ts'
 import { Button } from '../../../dashboard/components/button.tsx'
@@ -187,9 +187,9 @@ function ProposeAgain({ proposal: { id, author, changes, environments } }: { rea
           (flag) => ({ ...flag, namespace, key, version: '' }) as Flag,
         ) as [Flag, Flag]
         const current = flags.peek().get(key)
-        const isSame = current && clashes(before, after, current).length === 0
+        const isSame = current && findEditConflicts(before, after, current).length === 0
         const draft = isSame
-          ? { base: current, mine: merged(before, after, current, new Set()) }
+          ? { base: current, mine: mergeEdits(before, after, current, new Set()) }
           : { base: before, mine: after }
         setDraft({ ...draft, onSaved: withdraw })
         // The draft affects the protected environment, so its screen shows that one.

@@ -1,6 +1,6 @@
 import { useEffect, useState } from 'preact/hooks'
 import { useRoute } from 'preact-iso/router'
-import { scheduleLines } from '../../../authoring/description/schedule-lines.ts'
+import { describeSchedule } from '../../../authoring/description/schedule-lines.ts'
 import { clusterNow } from '../../../base/cluster-clock.ts'
 import { ask, type Options, Problem } from '../../../dashboard/api/client.ts'
 import type { Flag, Proposal } from '../../../dashboard/api/types.ts'
@@ -156,7 +156,7 @@ function Planned({ proposal }: { readonly proposal: Proposal }) {
           <div class="body">
             <PlanList
               label={t.plan(after.key, environment)}
-              lines={scheduleLines(after, environment, { label: t.afterApproval, atMs: now.value }, exactTime)}
+              lines={describeSchedule(after, environment, { label: t.afterApproval, atMs: now.value }, exactTime)}
             />
           </div>
         </Card>

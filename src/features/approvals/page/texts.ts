@@ -1,4 +1,4 @@
-import { counted } from '../../../authoring/description/words.ts'
+import { pluralize } from '../../../authoring/description/words.ts'
 import { texts } from '../../../dashboard/texts.ts'
 
 /** Changes that other people must approve. */
@@ -7,7 +7,7 @@ export const proposalTexts = {
   title: 'Proposals',
   heading: 'Propose this change?',
   strip: (author: string) => `Proposed by ${author}:`,
-  waiting: (count: number) => `waiting for ${counted(count, 'approval')}`,
+  waiting: (count: number) => `waiting for ${pluralize(count, 'approval')}`,
   notRequired: 'No approval required',
   groups: { mine: 'Waiting for you', own: 'Your proposals', others: 'Others' },
   passed: (effect: string) => `The planned time has passed. Immediately after the approval, ${effect}.`,
@@ -63,6 +63,6 @@ export const protectionTexts = {
   text: 'How many people must approve a change, not counting its author. Turning a flag off never needs approval.',
   label: (environment: string) => `Approval for ${environment}`,
   none: 'Not required',
-  people: (count: number) => counted(count, 'person', 'people'),
+  people: (count: number) => pluralize(count, 'person', 'people'),
   saved: (environment: string) => `Approval for ${environment} saved`,
 } as const

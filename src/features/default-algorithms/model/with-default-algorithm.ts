@@ -1,5 +1,5 @@
 import { isDefaultStickiness } from '../../../authoring/edits/default-stickiness.ts'
-import { needsOwnHash, predecessorIn, rolloutOf } from '../../../authoring/edits/keep-hashes.ts'
+import { findPredecessor, findRollout, needsOwnHash } from '../../../authoring/edits/keep-hashes.ts'
 import { isObject } from '../../../base/is-object.ts'
 import { defaultEnvironment, settingsIn } from '../../../evaluation/model/effective-settings.ts'
 import type {
@@ -30,9 +30,9 @@ export function withDefaultAlgorithm(
   function completed<Holder extends Targeting>(holder: Holder, environment: string): Holder {
     const former = stored ? settingsIn(stored, environment).targeting : {}
     function complete(serve: Serve, rule?: Rule): Serve {
-      const rollout = rolloutOf(serve)
+      const rollout = findRollout(serve)
       if (!rollout) return serve
-      const predecessor = predecessorIn(former, rollout, rule)
+      const predecessor = findPredecessor(former, rollout, rule)
       const named = rollout.algorithm ? rollout : addAlgorithm(rollout, predecessor, flag, algorithm)
       const fitted = named.algorithm?.startsWith(algorithm)
         ? fitToVendor(named, predecessor, flag, !rollout.algorithm)

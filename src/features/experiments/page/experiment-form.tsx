@@ -1,5 +1,5 @@
 import { useState } from 'preact/hooks'
-import { clashes, merged, withPart } from '../../../authoring/edits/merge-edits.ts'
+import { findEditConflicts, mergeEdits, withPart } from '../../../authoring/edits/merge-edits.ts'
 import { measuredEventsMax } from '../../../base/limits.ts'
 import { isProduction } from '../../../base/production.ts'
 import { get, Problem, pathOf } from '../../../dashboard/api/client.ts'
@@ -156,8 +156,8 @@ export function ExperimentForm({ flag, isStarting, canCancel, onEdit, onClose }:
  * undefined if another user changed the experiment.
  */
 async function writeExperiment(edit: Draft, newest: Flag, settings: object): Promise<Flag | undefined> {
-  if (clashes(edit.base, edit.mine, newest).length > 0) return undefined
-  const { experiment = null } = merged(edit.base, edit.mine, newest, new Set())
+  if (findEditConflicts(edit.base, edit.mine, newest).length > 0) return undefined
+  const { experiment = null } = mergeEdits(edit.base, edit.mine, newest, new Set())
   const { key, namespace, version } = newest
   try {
     return await patchFlag(key, { ...settings, experiment }, { headers: { 'if-match': `"${version}"` } })

@@ -1,14 +1,14 @@
-import { capitalized, counted, listed } from '../../../authoring/description/words.ts'
+import { capitalize, joinWithAnd, pluralize } from '../../../authoring/description/words.ts'
 
 /** Experiments and their results. */
 export const experimentTexts = {
-  subjects: (count: number) => counted(count, 'user'),
-  estimatedSubjects: (count: number) => `About ${counted(count, 'user')}`,
+  subjects: (count: number) => pluralize(count, 'user'),
+  estimatedSubjects: (count: number) => `About ${pluralize(count, 'user')}`,
   results: (metric: string, best: string, other: string) => `${metric}: ${best}, ${other}`,
   metrics: {
-    conversion: (event: string) => `${capitalized(event)} rate`,
-    value: (event: string) => `${capitalized(event)} value per user`,
-    count: (event: string) => `${capitalized(event)} count per user`,
+    conversion: (event: string) => `${capitalize(event)} rate`,
+    value: (event: string) => `${capitalize(event)} value per user`,
+    count: (event: string) => `${capitalize(event)} count per user`,
   },
   resultWith: (result: string, variation: string) => `${result} with ${variation}`,
   difference: (difference: string, low: string, high: string) =>
@@ -54,9 +54,9 @@ export const experimentTexts = {
   end: 'End experiment',
   endEverywhere: 'End in all environments',
   alsoEnds: (names: readonly string[]) =>
-    `All environments share this experiment, so it also ends in ${listed(names)}.`,
+    `All environments share this experiment, so it also ends in ${joinWithAnd(names)}.`,
   alsoRestarts: (names: readonly string[]) =>
-    `All environments share this experiment. Changing it also restarts it in ${listed(names)}.`,
+    `All environments share this experiment. Changing it also restarts it in ${joinWithAnd(names)}.`,
   ended: (key: string) => `Ended the experiment on ${key}`,
   sendHeading: 'Report the event in your code',
 } as const

@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { changeText, describeChanges } from '../../../authoring/description/describe-changes.ts'
+import { describeChanges, formatChange } from '../../../authoring/description/describe-changes.ts'
 import type { LogEntry } from '../../../catalog/audit-log/log-entry.ts'
 import { key, namespace, readingTool } from '../tool.ts'
 
@@ -33,7 +33,7 @@ export const listChanges = readingTool({
         approval,
         usersLeftOut,
         // A deletion removes everything.
-        differences: after ? describeChanges(before, after).map(changeText) : undefined,
+        differences: after ? describeChanges(before, after).map(formatChange) : undefined,
       }),
     )
     return { more: result.nextCursor === undefined ? undefined : 'Older changes exist.', changes }

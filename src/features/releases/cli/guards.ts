@@ -1,6 +1,6 @@
 import type { Command } from 'commander'
 import { describeGuard } from '../../../authoring/description/guard-text.ts'
-import { listed } from '../../../authoring/description/words.ts'
+import { joinWithAnd } from '../../../authoring/description/words.ts'
 import { listMetricGuards } from '../../../authoring/releases/metric-guards.ts'
 import { printable } from '../../../base/text/printable.ts'
 import { CommandError } from '../../../cli/command-error.ts'
@@ -101,7 +101,7 @@ async function noGuardsText(session: Session, key: string): Promise<string> {
   const command = flag && rolloutIn(flag, environment) ? `guards add ${key} --event` : `release ${key} --guard`
   const advice =
     guarded.length > 0
-      ? `It has guards in ${listed(guarded)}: flags-mesh guards ${key}${scopeOptions({ namespace, environment: guarded[0] })}`
+      ? `It has guards in ${joinWithAnd(guarded)}: flags-mesh guards ${key}${scopeOptions({ namespace, environment: guarded[0] })}`
       : `Add one: flags-mesh ${command} error${scopeOptions(session)}`
   return `${printable(`${key} has no guards in ${environment}. ${advice}`)}\n`
 }

@@ -1,5 +1,5 @@
-import { nameText } from '../../../authoring/description/value-text.ts'
-import { counted, listed } from '../../../authoring/description/words.ts'
+import { formatName } from '../../../authoring/description/value-text.ts'
+import { joinWithAnd, pluralize } from '../../../authoring/description/words.ts'
 import { similarEvent } from '../../../evaluation/model/values/similar-names.ts'
 
 /** Users with a variation (`n`), and those of them with an event (`x`). */
@@ -29,7 +29,7 @@ export function guardState(finding: GuardFinding): { readonly text: string; read
   const part = Math.min(1, Math.log(Math.max(1, evidence)) / Math.log(needed))
   if (part >= 0.01 && enough)
     return { text: `${Math.round(part * 100)}% of the evidence for a stop`, isAlarming: part >= 0.5 }
-  const users = counted(served.n + control.n, 'user')
+  const users = pluralize(served.n + control.n, 'user')
   const text =
     served.n + control.n === 0
       ? 'No data yet'
@@ -62,7 +62,7 @@ export function unreportedEventText(event: string, environment: string, arrived:
   if (arrived.includes(event)) return undefined
   const similar = similarEvent(arrived, event)
   const isFew = arrived.length > 0 && arrived.length <= offeredEventsMax
-  const others = isFew ? ` Applications report ${listed(arrived.map(nameText))}.` : ''
-  const advice = similar ? `Did you mean ${nameText(similar)}?` : `Report it with track() or POST /track.${others}`
-  return `No application has reported the event ${nameText(event)} in ${environment}, and the guard cannot act without it. ${advice}`
+  const others = isFew ? ` Applications report ${joinWithAnd(arrived.map(formatName))}.` : ''
+  const advice = similar ? `Did you mean ${formatName(similar)}?` : `Report it with track() or POST /track.${others}`
+  return `No application has reported the event ${formatName(event)} in ${environment}, and the guard cannot act without it. ${advice}`
 }

@@ -1,6 +1,6 @@
 import { useState } from 'preact/hooks'
 import { describeGuard } from '../../../authoring/description/guard-text.ts'
-import { capitalized } from '../../../authoring/description/words.ts'
+import { capitalize } from '../../../authoring/description/words.ts'
 import { listMetricGuards } from '../../../authoring/releases/metric-guards.ts'
 import { pathOf } from '../../../dashboard/api/client.ts'
 import type { Flag, Guard, Rollout } from '../../../dashboard/api/types.ts'
@@ -124,7 +124,7 @@ function Guards({ flag, canAdd }: FlagProps & { readonly canAdd?: boolean }) {
       <NotLoaded what="guards" problem={problem} />
       {guards.map((guard) => (
         <div class="stat guard">
-          <span>{capitalized(describeGuard(guard))}</span>
+          <span>{capitalize(describeGuard(guard))}</span>
           {may('write') && <RemoveButton label={t.remove(guard.event)} onClick={() => remove(guard)} />}
           {isOn ? (
             findingsOf(guard).map((finding) => <Finding finding={finding} warnings={body?.warnings ?? []} />)

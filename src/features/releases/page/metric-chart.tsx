@@ -1,4 +1,4 @@
-import { capitalized } from '../../../authoring/description/words.ts'
+import { capitalize } from '../../../authoring/description/words.ts'
 import { pathOf } from '../../../dashboard/api/client.ts'
 import { now } from '../../../dashboard/components/format.ts'
 import { NotLoaded } from '../../../dashboard/components/states.tsx'
@@ -37,7 +37,7 @@ export function MetricChart({ status, title }: { readonly status: MetricStatus; 
     <>
       <b>{title}</b>
       <span data-group="served">
-        {value === undefined ? capitalized(describeMetric(status)) : t.now(formatMetric(value))}
+        {value === undefined ? capitalize(describeMetric(status)) : t.now(formatMetric(value))}
       </span>
       <span data-group="limit">{t.limit(op, limit)}</span>
     </>

@@ -1,4 +1,4 @@
-import { findRelease, percentageOf } from '../../../authoring/releases/plan.ts'
+import { findRelease, sumPercentage } from '../../../authoring/releases/plan.ts'
 import { releaseState } from '../../../authoring/releases/states.ts'
 import { pathOf } from '../../../dashboard/api/client.ts'
 import { Button } from '../../../dashboard/components/button.tsx'
@@ -53,7 +53,7 @@ function Progress({ flag, rollout, release }: FlagProps & ReleaseProps) {
   const isOverdue = waiting !== undefined && waiting.lacks.length > 0 && Date.parse(waiting.until) <= now.value
   const shown = isOverdue ? 'waiting' : state
   const [running] = runningIn([flag], name, now.value)
-  const shareOf = (weights: readonly Weight[]) => percent(toBasisPoints(percentageOf(weights, release.variation)))
+  const shareOf = (weights: readonly Weight[]) => percent(toBasisPoints(sumPercentage(weights, release.variation)))
   const silent =
     release.minEvents && waiting ? guards.find(({ served, control }) => served.x + control.x === 0) : undefined
   return (
@@ -113,9 +113,9 @@ function judgeHealth({ findings, metrics }: HealthProps): keyof typeof t.health 
 }
 
 function Timeline({ rollout, release: { variation, percentages }, tone }: ReleaseProps & { readonly tone: string }) {
-  const current = percentageOf(weightsOf({ rollout }, now.value), variation)
+  const current = sumPercentage(weightsOf({ rollout }, now.value), variation)
   const pending = pendingSteps(rollout, now.value).map(({ at, weights }) => ({
-    percentage: percentageOf(weights, variation),
+    percentage: sumPercentage(weights, variation),
     note: at && exactTime(at),
   }))
   const planned = percentages

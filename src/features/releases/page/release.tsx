@@ -1,7 +1,7 @@
 import { useMemo, useState } from 'preact/hooks'
 import { formatMetricGuard } from '../../../authoring/description/guard-text.ts'
-import { intervalText } from '../../../authoring/description/wait-text.ts'
-import { environmentsAffected } from '../../../authoring/edits/affected.ts'
+import { formatInterval } from '../../../authoring/description/wait-text.ts'
+import { findAffectedEnvironments } from '../../../authoring/edits/affected.ts'
 import { releaseState } from '../../../authoring/releases/states.ts'
 import { clusterNow } from '../../../base/cluster-clock.ts'
 import type { Flag } from '../../../dashboard/api/types.ts'
@@ -113,7 +113,7 @@ function ReleaseDialog({ flag, environment, onClose }: ReleaseProps & { readonly
     planOf(flag, steps, { environment, variation, guards, everyMs, minUsers, minEvents, stopIf, split })
   const plan = planNow()
   const isValid = typeof plan !== 'string'
-  const affected = isValid ? environmentsAffected(flag, plan.flag, environments.value) : [environment]
+  const affected = isValid ? findAffectedEnvironments(flag, plan.flag, environments.value) : [environment]
   const production = affected.filter(isProduction)
   const isProposed = isValid && needsApproval(flag, plan.flag)
   // The plan's dates move with the clock, which is no reason for another preview.
@@ -161,7 +161,7 @@ function ReleaseDialog({ flag, environment, onClose }: ReleaseProps & { readonly
         <SelectField
           label={t.every}
           value={everyMs}
-          options={Object.fromEntries(intervalsMs.toSorted((a, b) => a - b).map((ms) => [ms, intervalText(ms)]))}
+          options={Object.fromEntries(intervalsMs.toSorted((a, b) => a - b).map((ms) => [ms, formatInterval(ms)]))}
           onChoose={(text) => setEveryMs(Number(text))}
         />
       </div>

@@ -1,4 +1,4 @@
-import { capitalized, counted } from '../../../authoring/description/words.ts'
+import { capitalize, pluralize } from '../../../authoring/description/words.ts'
 
 /** The guards of a rollout. */
 export const guardTexts = {
@@ -28,7 +28,7 @@ export const releaseTexts = {
   byUser: 'Such as company. Leave empty to split by user',
   every: 'Time between steps',
   minUsers: 'Each step also waits for',
-  users: (count: number) => (count === 0 ? 'Nothing else' : `${counted(count, 'user')} with the feature`),
+  users: (count: number) => (count === 0 ? 'Nothing else' : `${pluralize(count, 'user')} with the feature`),
   testEvent: (event: string) =>
     `The release waits for a first ${event} event, which proves that the guard works. To send a test event, have your service evaluate the flag and then call track('${event}', user) for the same user.`,
   plan: 'Plan',
@@ -61,7 +61,7 @@ export const progressTexts = {
   done: 'Done',
   current: 'Current',
   scheduled: (share: string, time: string) => `Next: ${share} on ${time}.`,
-  rate: (event: string) => `${capitalized(event)} rate`,
+  rate: (event: string) => `${capitalize(event)} rate`,
   rateHint: 'Share of users with the event so far',
   groups: { served: 'with the feature', control: 'without' },
   of: (part: string, all: string) => `(${part} of ${all})`,

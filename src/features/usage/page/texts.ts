@@ -1,4 +1,4 @@
-import { counted } from '../../../authoring/description/words.ts'
+import { pluralize } from '../../../authoring/description/words.ts'
 import { texts } from '../../../dashboard/texts.ts'
 
 /** The evaluations of one flag. */
@@ -21,9 +21,9 @@ export const usageTexts = {
 export const staleTexts = {
   title: 'Stale flags',
   reasons: texts.staleReasons,
-  count: (count: number) => (count === 0 ? '' : `${counted(count, 'candidate')} for removal`),
+  count: (count: number) => (count === 0 ? '' : `${pluralize(count, 'candidate')} for removal`),
   filter: 'Filter by key',
-  shown: (shown: number, of: number) => `${shown.toLocaleString('en')} of ${counted(of, 'candidate')}`,
+  shown: (shown: number, of: number) => `${shown.toLocaleString('en')} of ${pluralize(of, 'candidate')}`,
   days: (days: number) => `${days} days`,
   why: 'Reason',
   unobserved: 'Needs 7 days without use',

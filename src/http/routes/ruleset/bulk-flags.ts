@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { kindOfPatches } from '../../../authoring/edits/switch-patches.ts'
+import { classifyPatches } from '../../../authoring/edits/switch-patches.ts'
 import { endStep } from '../../../base/pauses/yield-every.ts'
 import type { Permissions } from '../../../catalog/audit-log/permissions.ts'
 import { differences } from '../../../catalog/model/document-diff.ts'
@@ -75,7 +75,7 @@ export function bulkFlagsRoute(
     async handler({ query: { namespace, from, dryRun }, body, permissions }, reply) {
       const written = await reply.runWrite(
         (options) => catalog.patchFlags({ namespace, patches: body, from }, options),
-        { kind: kindOfPatches(Object.values(body)) },
+        { kind: classifyPatches(Object.values(body)) },
       )
       const value = dryRun ? { ...written.value, ...shownChanges(written.changes, permissions) } : written.value
       return sendChanges(reply, { ...written, value }, warningCollector)

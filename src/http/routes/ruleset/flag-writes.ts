@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { kindOfPatches } from '../../../authoring/edits/switch-patches.ts'
+import { classifyPatches } from '../../../authoring/edits/switch-patches.ts'
 import type { Catalog } from '../../../catalog/ports.ts'
 import type { WarnOfWrite } from '../../../catalog/warnings/change-warnings.ts'
 import type { FlagDefinition } from '../../../evaluation/model/model.ts'
@@ -72,7 +72,7 @@ export function flagWriteRoutes(app: App, { catalog, warn }: FlagWriteDeps): voi
     },
     schema: { ...schema, querystring: flagPatchQuery },
     async handler({ query, params, body }, reply) {
-      const details = { kind: kindOfPatches([body]) }
+      const details = { kind: classifyPatches([body]) }
       const written = await reply.runWrite(
         (options) => flags.patch(query.namespace, params.key, body, options),
         details,

@@ -1,6 +1,6 @@
 import { z } from 'zod'
 import { scheduleWarnings } from '../../../authoring/warnings/schedule-warnings.ts'
-import { newWarnings } from '../../../authoring/warnings/warning.ts'
+import { findNewWarnings } from '../../../authoring/warnings/warning.ts'
 import type { InputIssue } from '../../../base/errors.ts'
 import { batchRequestsMax, issuesListedMax } from '../../../base/limits.ts'
 import { nodeTime } from '../../../base/node-time.ts'
@@ -108,7 +108,7 @@ export function whatIfRoute(app: App, { budgets, catalog, meter, warningCollecto
         ...preview.warnings,
         ...(held ? brokenBy(ruleset, held, definition, request.permissions) : []),
         ...preview.ignored.filter(({ path }) => request.permissions.seesPath(path)),
-        ...newWarnings(
+        ...findNewWarnings(
           await warningCollector.ofDraft({ value: adjusted, former: held }, request.permissions),
           () => known,
         ),

@@ -1,6 +1,6 @@
 import { selectsUsers, serveOthersOff } from '../../../../authoring/edits/only-targeted.ts'
 import { scheduleChange } from '../../../../authoring/edits/schedule-change.ts'
-import { withSettingsIn } from '../../../../authoring/edits/with-settings.ts'
+import { withEnvironmentSettings } from '../../../../authoring/edits/with-settings.ts'
 import { clusterNow } from '../../../../base/cluster-clock.ts'
 import { settingsIn } from '../../../../evaluation/model/effective-settings.ts'
 import type { Flag } from '../../../../evaluation/model/model.ts'
@@ -33,9 +33,9 @@ export function findLaunchChoices({ base, mine }: Draft, environment: string): C
     const reachesEveryone = enabled && weights.length === 1 && weights[0]?.variation !== off.variation
     if (!reachesEveryone || servedIn(mine, environment, clusterNow()).enabled) return undefined
     if (selectsUsers(saved.targeting, off) || !selectsUsers(targeting, off)) return undefined
-    const narrowed = withSettingsIn(mine, environment, { fallthrough: off }) as Flag
+    const narrowed = withEnvironmentSettings(mine, environment, { fallthrough: off }) as Flag
     const switchSchedule = later.length > 0 ? later : undefined
-    const turnedOn = withSettingsIn(narrowed, environment, { enabled: true, switchSchedule })
+    const turnedOn = withEnvironmentSettings(narrowed, environment, { enabled: true, switchSchedule })
     return { at: launch.at, narrowed, early: scheduleChange(turnedOn, environment, { at: launch.at, weights }) as Flag }
   } catch {
     // A draft from the JSON editor can have any structure.

@@ -1,6 +1,6 @@
 import { useState } from 'preact/hooks'
-import { capitalized } from '../../../../authoring/description/words.ts'
-import { environmentsAffected } from '../../../../authoring/edits/affected.ts'
+import { capitalize } from '../../../../authoring/description/words.ts'
+import { findAffectedEnvironments } from '../../../../authoring/edits/affected.ts'
 import { serveOthersOff } from '../../../../authoring/edits/only-targeted.ts'
 import {
   cancelChange,
@@ -65,7 +65,7 @@ export function ScheduleDialog({ flag, onClose }: ScheduleDialogProps) {
   const plan = isKilled ? t.killed : planChange(flag, name, Date.parse(time), choices[audience])
   const base = draft.value?.base ?? flag
   const isValid = typeof plan !== 'string'
-  const production = environmentsAffected(base, isValid ? plan : flag, environments.value).filter(isProduction)
+  const production = findAffectedEnvironments(base, isValid ? plan : flag, environments.value).filter(isProduction)
   const movedMs = isValid ? findRemovedTime(flag, plan, name) : undefined
   const { targeted: _, ...untargeted } = t.audiences
 
@@ -157,7 +157,7 @@ function planChange(flag: Flag, name: string, atMs: number, weights: ScheduledCh
   if (weights !== 'off') {
     if (rolloutIn(flag, name)?.waitingSteps || rolloutIn(flag, name)?.bandit) return t.automatic
     if (servedIn(flag, name, atMs).weights.length === 0) return t.noDefault
-    if (sumWeights(weights) !== bucketsCount) return capitalized(taskTexts.faults.sum(sumWeights(weights) / 100))
+    if (sumWeights(weights) !== bucketsCount) return capitalize(taskTexts.faults.sum(sumWeights(weights) / 100))
   }
   const change = { at: new Date(atMs).toISOString(), weights }
   const planned = scheduleChange(flag, name, change)

@@ -1,6 +1,6 @@
 import type { ComponentChildren } from 'preact'
 import { useLayoutEffect, useRef, useState } from 'preact/hooks'
-import { withoutEnvironment } from '../../../../authoring/description/part-labels.ts'
+import { splitEnvironmentPath } from '../../../../authoring/description/part-labels.ts'
 import { issueWords } from '../../../changes/issue-words.ts'
 import { verdict } from '../../../state/drafts.ts'
 import { may } from '../../../state/scope.ts'
@@ -54,7 +54,7 @@ export function Line({ path, number, isLast, isNew = false, sentence, editor }: 
 function issuesOf(part: string): readonly string[] {
   const { problem, faults = [], warnings = [] } = verdict.value ?? {}
   const isHere = (path: string) => {
-    const { rest: own } = withoutEnvironment(path)
+    const { rest: own } = splitEnvironmentPath(path)
     return own === part || own.startsWith(`${part}.`) || own.startsWith(`${part}[`)
   }
   const found = [...(problem?.faults ?? []), ...warnings, ...faults].filter(({ path }) => isHere(path))

@@ -1,4 +1,4 @@
-import { weeklyHours } from '../../../../authoring/edits/weekly-hours.ts'
+import { findWeeklyHours } from '../../../../authoring/edits/weekly-hours.ts'
 import { settingsIn } from '../../../../evaluation/model/effective-settings.ts'
 import type { Flag } from '../../../api/types.ts'
 import { Button } from '../../../components/button.tsx'
@@ -31,7 +31,7 @@ export function MoreSettings({ flag, stored, onAdd, onPlan }: MoreSettingsProps)
   }
   const offers = [
     offVariation !== undefined &&
-      !weeklyHours(rules) && {
+      !findWeeklyHours(rules) && {
         label: taskTexts.weeklyHours.add,
         run: add('hours', () => setHours(rules, newWindow())),
       },

@@ -1,4 +1,4 @@
-import { rolloutOf } from '../../../../authoring/edits/keep-hashes.ts'
+import { findRollout } from '../../../../authoring/edits/keep-hashes.ts'
 import { selectsUsers, serveOthersOff } from '../../../../authoring/edits/only-targeted.ts'
 import { settingsIn } from '../../../../evaluation/model/effective-settings.ts'
 import type { Flag, Targeting } from '../../../../evaluation/model/model.ts'
@@ -16,7 +16,7 @@ export function setTargeting(flag: Flag, name: 'rules' | 'overrides', value: Tar
   const [saved, edited] = [settingsIn(stored, selected).targeting, settingsIn(flag, selected).targeting]
   const off = serveOthersOff(flag, selected)
   setPart(name, value)
-  if (!off || canBeOn(settingsIn(stored, selected)) || rolloutOf(edited.fallthrough)) return
+  if (!off || canBeOn(settingsIn(stored, selected)) || findRollout(edited.fallthrough)) return
   const isSelecting = selectsUsers({ ...edited, [name]: value }, off)
   if (!selectsUsers(saved, off) && isSelecting !== selectsUsers(edited, off))
     setPart('fallthrough', isSelecting ? off : saved.fallthrough)

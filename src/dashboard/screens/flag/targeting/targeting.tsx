@@ -1,7 +1,7 @@
 import { useState } from 'preact/hooks'
 import { describeRule, describeServe } from '../../../../authoring/description/describe-rule.ts'
 import { fallthroughLabel } from '../../../../authoring/description/part-labels.ts'
-import { isHoursRule, weeklyHours } from '../../../../authoring/edits/weekly-hours.ts'
+import { findWeeklyHours, isHoursRule } from '../../../../authoring/edits/weekly-hours.ts'
 import { releaseState } from '../../../../authoring/releases/states.ts'
 import { settingsIn } from '../../../../evaluation/model/effective-settings.ts'
 import { placeOfNewRule } from '../../../../evaluation/model/existing-users.ts'
@@ -81,7 +81,7 @@ function Rules({ flag, stored, onPlan }: RulesProps) {
     setRules(filled.toSpliced(place, 0, newRule(flag)))
   }
   const blanks = rules.flatMap((rule, index) => (isBlankRule(rule) ? index : []))
-  const hours = weeklyHours(rules)
+  const hours = findWeeklyHours(rules)
   const set = (index: number, rule: Rule | undefined) =>
     setRules(rules.flatMap((one, i) => (i === index ? (rule ?? []) : one)))
   const move = (index: number, by: number) => {
