@@ -1,4 +1,4 @@
-import { seededRandom, unit } from '../../src/base/random.ts'
+import { randomFraction, seededRandom } from '../../src/base/random.ts'
 import { armOf, firstServed, type Subjects } from '../../src/features/experiments/model/compare.ts'
 import { ComparisonSample } from '../../src/features/experiments/model/comparison-sample.ts'
 import { thompsonWeights } from '../../src/features/experiments/model/statistics/thompson.ts'
@@ -31,12 +31,12 @@ export function lostBy({ seed, rates, users, floor, sliceUsers }: BanditRun): nu
   let lost = 0
   for (let user = 0; user < users; user++) {
     if (user > 0 && user % sliceUsers === 0) weights = learn(sample, floor, user)
-    const variation = pick(weights, unit(random) * 10_000)
+    const variation = pick(weights, randomFraction(random) * 10_000)
     const rate = rates[variation] as number
     const subject = { variation, hash: subjectHash(sha256(`${seed}-${user}`)), bucket: 0 }
     lost += best - rate
     sample.expose(pooled, subject, user)
-    if (unit(random) < rate) sample.track(pooled, subject, never, user)
+    if (randomFraction(random) < rate) sample.track(pooled, subject, never, user)
   }
   return lost
 }

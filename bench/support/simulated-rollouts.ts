@@ -1,5 +1,5 @@
 import { murmur32 } from '../../src/base/hashing/hash.ts'
-import { type Random, seededRandom, unit } from '../../src/base/random.ts'
+import { type Random, randomFraction, seededRandom } from '../../src/base/random.ts'
 import { type Assignment, assignmentOf } from '../../src/evaluation/compile/serve/split.ts'
 import type { ExperimentReport } from '../../src/features/experiments/model/experiment-report.ts'
 import type { GuardReport } from '../../src/features/experiments/model/guard-report.ts'
@@ -75,13 +75,13 @@ export function runRollout(seed: number, rollout: Rollout, look: (look: Look) =>
       const [served, other] = [mesh.all[visits % nodes], mesh.all[(visits + 1) % nodes]]
       const assignment = assignmentOf(mesh.compiled.evaluate(context, nowMs), context, nowMs) as Assignment
       const variation = assignment.variation as keyof Rates
-      if (lost === 0 || variation === 'off' || unit(random) >= lost)
+      if (lost === 0 || variation === 'off' || randomFraction(random) >= lost)
         served?.tracker.served(mesh.compiled, assignment, nowMs)
       const arm = all[variation === 'on' ? 'variation' : 'control']
       arm.n++
       for (const [place, [event, rate]] of Object.entries(rates).entries()) {
         const decides = !areReturning || (index + place) % weights.length === step
-        if (!decides || unit(random) >= rate[variation]) continue
+        if (!decides || randomFraction(random) >= rate[variation]) continue
         if (place === 0) arm.x++
         other?.track({ event, context }, nowMs + eventAfterMs)
       }
@@ -121,7 +121,7 @@ function weigh(on: number): object[] {
 
 function shuffle(items: number[], random: Random): void {
   for (let last = items.length - 1; last > 0; last--) {
-    const other = Math.floor(unit(random) * (last + 1))
+    const other = Math.floor(randomFraction(random) * (last + 1))
     const held = items[last] as number
     items[last] = items[other] as number
     items[other] = held

@@ -1,6 +1,6 @@
 import { get, type IncomingMessage } from 'node:http'
 import { setTimeout as delay } from 'node:timers/promises'
-import { type Random, sample, unit } from '../../src/base/random.ts'
+import { type Random, randomFraction, sample } from '../../src/base/random.ts'
 import type { AcknowledgedWrites } from './acknowledged-writes.ts'
 import type { Cluster, Life } from './cluster.ts'
 import type { Impact } from './impact.ts'
@@ -53,7 +53,7 @@ export class Evaluators {
 
   async #ask(node: number): Promise<void> {
     while (!this.#stopped) {
-      await delay(2 * gapMs * unit(this.#random))
+      await delay(2 * gapMs * randomFraction(this.#random))
       const life = this.#cluster.serving(node)
       if (life !== null) await this.#evaluate(life)
     }

@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises'
-import { below, type Random, sample, unit } from '../../src/base/random.ts'
+import { type Random, randomFraction, randomInteger, sample } from '../../src/base/random.ts'
 import { ask } from '../../test/support/cluster/api.ts'
 import type { VirtualNetwork } from '../../test/support/cluster/virtual-network.ts'
 import type { Cluster } from './cluster.ts'
@@ -67,7 +67,7 @@ export const faults: readonly Fault[] = [
 ]
 
 async function crash(cluster: Cluster, random: Random, emptied: boolean): Promise<Strike> {
-  const node = below(random, cluster.nodes.length)
+  const node = randomInteger(random, cluster.nodes.length)
   const downMs = between(random, 500, 4_000)
   const before = await cluster.kill(node)
   if (emptied) cluster.wipe(node)
@@ -81,7 +81,7 @@ async function crash(cluster: Cluster, random: Random, emptied: boolean): Promis
 
 /** Replaces a node and its disk, as an autoscaler does. */
 async function stop(cluster: Cluster, random: Random): Promise<Strike> {
-  const node = below(random, cluster.nodes.length)
+  const node = randomInteger(random, cluster.nodes.length)
   await cluster.stop(node)
   cluster.wipe(node)
   const endedMs = performance.now()
@@ -105,7 +105,7 @@ async function replaceAll(cluster: Cluster): Promise<Strike> {
 async function slow(cluster: Cluster, random: Random): Promise<Strike> {
   const { network } = cluster
   if (network === null) throw new Error('on loopback there is no wire to throttle')
-  const node = below(random, cluster.nodes.length)
+  const node = randomInteger(random, cluster.nodes.length)
   for (const host of network.hosts) network.throttle(host, slowKbit)
   await cluster.kill(node)
   cluster.wipe(node)
@@ -131,7 +131,7 @@ async function narrow({ network }: Cluster): Promise<Strike> {
 
 /** Suspends a node while its peers receive an import of it. */
 async function pauseAuthor(cluster: Cluster, random: Random): Promise<Strike> {
-  const node = below(random, cluster.nodes.length)
+  const node = randomInteger(random, cluster.nodes.length)
   const author = cluster.serving(node)
   if (author === null) throw new Error(`node ${node} does not run`)
   const afterMs = between(random, 20, 150)
@@ -143,7 +143,7 @@ async function pauseAuthor(cluster: Cluster, random: Random): Promise<Strike> {
 }
 
 function pause(cluster: Cluster, random: Random): Promise<Strike> {
-  return pauseNode(cluster, below(random, cluster.nodes.length))
+  return pauseNode(cluster, randomInteger(random, cluster.nodes.length))
 }
 
 async function pauseNode(cluster: Cluster, node: number): Promise<Strike> {
@@ -200,7 +200,7 @@ async function onWire({ network }: Cluster, forMs: number, spoil: (wire: Virtual
 }
 
 function between(random: Random, minMs: number, maxMs: number): number {
-  return Math.round(minMs + unit(random) * (maxMs - minMs))
+  return Math.round(minMs + randomFraction(random) * (maxMs - minMs))
 }
 
 function restarted(what: string, endedMs: number): Strike {

@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises'
-import { type Random, sample, unit } from '../../src/base/random.ts'
+import { type Random, randomFraction, sample } from '../../src/base/random.ts'
 import { ask } from '../../test/support/cluster/api.ts'
 import type { Cluster, Life } from './cluster.ts'
 
@@ -74,7 +74,7 @@ export class Imports {
         this.#underWay = null
         this.#edition += 2
       }
-      await delay(2 * gapMs * unit(this.#random))
+      await delay(2 * gapMs * randomFraction(this.#random))
     }
   }
 

@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises'
-import { type Random, sample, unit } from '../../src/base/random.ts'
+import { type Random, randomFraction, sample } from '../../src/base/random.ts'
 import { ask } from '../../test/support/cluster/api.ts'
 import type { AcknowledgedWrites } from './acknowledged-writes.ts'
 import type { Cluster, Life } from './cluster.ts'
@@ -58,7 +58,7 @@ export class Writers {
   async #write(node: number): Promise<void> {
     const gapMs = (1_000 / writesPerSecond) * this.#cluster.nodes.length
     for (let sequence = 1; !this.#stopped; sequence++) {
-      await delay(2 * gapMs * unit(this.#random))
+      await delay(2 * gapMs * randomFraction(this.#random))
       const life = this.#cluster.serving(node)
       if (life === null || !this.#writing) continue
       this.#busy.add(node)
@@ -101,7 +101,7 @@ export class Writers {
   async #changeShared(life: Life): Promise<void> {
     const [key] = sample(this.#random, sharedKeys, 1)
     const other = this.#cluster.serving((life.node + 1) % this.#cluster.nodes.length) ?? life
-    const [enabled, variation] = [unit(this.#random) < 0.5, unit(this.#random) < 0.5 ? 'on' : 'off']
+    const [enabled, variation] = [randomFraction(this.#random) < 0.5, randomFraction(this.#random) < 0.5 ? 'on' : 'off']
     await Promise.all([
       ask(life.process, 'PATCH', `/flags/${key}?ack=none`, { enabled }),
       ask(other.process, 'PATCH', `/flags/${key}?ack=none`, { fallthrough: { variation } }),

@@ -1,4 +1,4 @@
-import { below, type Random } from '../../src/base/random.ts'
+import { type Random, randomInteger } from '../../src/base/random.ts'
 import type { DocumentedOperation, OpenApi, Schema } from './openapi-document.ts'
 
 export interface FuzzedRequest {
@@ -39,8 +39,8 @@ const numbers = [0, 1, -1, 0.5, 100, 10_000, 2 ** 53, -(2 ** 31), 1e308, 1e-308]
 
 /** Returns random choices. */
 function dice(random: Random) {
-  const chance = (share: number) => below(random, 1_000) < share * 1_000
-  const oneOf = <T>(items: readonly T[]): T => items[below(random, items.length)] as T
+  const chance = (share: number) => randomInteger(random, 1_000) < share * 1_000
+  const oneOf = <T>(items: readonly T[]): T => items[randomInteger(random, items.length)] as T
   return { chance, oneOf, text: () => oneOf(chance(0.6) ? keys : nasty) }
 }
 
@@ -49,12 +49,12 @@ function valueMaker(api: OpenApi, random: Random): (schema: Schema) => unknown {
   const { chance, oneOf, text } = dice(random)
 
   function anything(depth: number): unknown {
-    const kind = below(random, depth > 4 ? 4 : 6)
+    const kind = randomInteger(random, depth > 4 ? 4 : 6)
     if (kind === 0) return text()
     if (kind === 1) return oneOf(numbers)
     if (kind === 2) return chance(0.5)
     if (kind === 3) return null
-    const members = Array.from({ length: below(random, 4) }, () => anything(depth + 1))
+    const members = Array.from({ length: randomInteger(random, 4) }, () => anything(depth + 1))
     return kind === 4 ? members : Object.fromEntries(members.map((member) => [text(), member]))
   }
 
@@ -73,11 +73,11 @@ function valueMaker(api: OpenApi, random: Random): (schema: Schema) => unknown {
     if (type === 'object') return generateObject(schema, depth)
     if (type === 'array') {
       const items = (schema.items ?? {}) as Schema
-      return Array.from({ length: below(random, 4) }, () => generate(items, depth + 1))
+      return Array.from({ length: randomInteger(random, 4) }, () => generate(items, depth + 1))
     }
     if (type === 'integer' || type === 'number') {
       const { minimum = 0, maximum = 10_000 } = schema as { minimum?: number; maximum?: number }
-      return chance(0.9) ? minimum + below(random, Math.min(maximum - minimum, 2 ** 31) + 1) : oneOf(numbers)
+      return chance(0.9) ? minimum + randomInteger(random, Math.min(maximum - minimum, 2 ** 31) + 1) : oneOf(numbers)
     }
     if (type === 'boolean') return chance(0.5)
     if (type === 'string') return text()
@@ -100,7 +100,7 @@ function valueMaker(api: OpenApi, random: Random): (schema: Schema) => unknown {
       if (wanted) made.push([name, generate(property, depth + 1)])
     }
     if (typeof additionalProperties === 'object') {
-      for (let i = below(random, 3); i > 0; i--) made.push([text(), generate(additionalProperties, depth + 1)])
+      for (let i = randomInteger(random, 3); i > 0; i--) made.push([text(), generate(additionalProperties, depth + 1)])
     }
     if (chance(0.02)) made.push([text(), anything(depth)])
     return Object.fromEntries(made)
@@ -119,7 +119,7 @@ export function* fuzzRequests(api: OpenApi, random: Random): Generator<FuzzedReq
     for (const { name, in: where, required, schema } of operation.parameters) {
       if (where === 'query' && (required ? chance(0.95) : chance(0.25))) query.append(name, asText(valueFor(schema)))
     }
-    for (let i = chance(0.2) ? below(random, 4) : 0; i > 0; i--) query.append(oneOf(attributes), text())
+    for (let i = chance(0.2) ? randomInteger(random, 4) : 0; i > 0; i--) query.append(oneOf(attributes), text())
     return chance(0.02) ? '%zz=%ff&=&&a[b]=c' : query.toString()
   }
 
@@ -133,8 +133,8 @@ export function* fuzzRequests(api: OpenApi, random: Random): Generator<FuzzedReq
   }
 
   function broken(bytes: Buffer): Buffer {
-    const copy = Buffer.from(bytes.subarray(0, chance(0.5) ? below(random, bytes.length + 1) : bytes.length))
-    if (copy.length > 0) copy[below(random, copy.length)] = below(random, 256)
+    const copy = Buffer.from(bytes.subarray(0, chance(0.5) ? randomInteger(random, bytes.length + 1) : bytes.length))
+    if (copy.length > 0) copy[randomInteger(random, copy.length)] = randomInteger(random, 256)
     return copy
   }
 

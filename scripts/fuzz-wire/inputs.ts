@@ -1,7 +1,7 @@
 import type { KeyObject } from 'node:crypto'
 import { murmur32Bytes } from '../../src/base/hashing/hash.ts'
 import { bulkFrameBytesMax, packetBytesMax } from '../../src/base/limits.ts'
-import { below, type Random } from '../../src/base/random.ts'
+import { type Random, randomInteger } from '../../src/base/random.ts'
 import { decodeHello } from '../../src/mesh/discovery/hello.ts'
 import { decodeSwimMessages } from '../../src/mesh/membership/swim-messages.ts'
 import { parseAddress } from '../../src/mesh/transport/address.ts'
@@ -109,11 +109,11 @@ export class Inputs {
     const genuine = pick(random, this.#datagrams)
     if (kind === 'sealed') {
       const { channel, body } = pick(random, this.#bodies)
-      const isRandom = below(random, 4) === 0
+      const isRandom = randomInteger(random, 4) === 0
       const garbled = isRandom
-        ? randomBuffer(random, below(random, packetBytesMax))
+        ? randomBuffer(random, randomInteger(random, packetBytesMax))
         : mutate(random, body, [pick(random, this.#bodies).body], packetBytesMax)
-      return this.#seal(below(random, 10) === 0 ? 'bulk' : channel, garbled)
+      return this.#seal(randomInteger(random, 10) === 0 ? 'bulk' : channel, garbled)
     }
     if (kind === 'checked') return this.#seal('replica', this.#checked(this.#barePackets, packetBytesMax))
     return this.#outside(kind, genuine, this.#datagrams, datagramBytesMax)
@@ -124,7 +124,7 @@ export class Inputs {
     if (kind === 'sealed')
       return this.#seal('bulk', mutate(random, pick(random, this.#frames), this.#frames, bulkFrameBytesMax))
     if (kind === 'checked') return this.#seal('bulk', this.#checked(this.#bareFrames, bulkFrameBytesMax))
-    const isLarge = kind === 'random' && below(random, largeBodyEvery) === 0
+    const isLarge = kind === 'random' && randomInteger(random, largeBodyEvery) === 0
     if (isLarge) return randomBuffer(random, bulkFrameBytesMax)
     return this.#outside(kind, pick(random, this.#envelopes), this.#envelopes, randomBodyBytesMax)
   }
@@ -134,17 +134,17 @@ export class Inputs {
     const random = this.#random
     switch (kind) {
       case 'random':
-        return randomBuffer(random, below(random, bytesMax))
+        return randomBuffer(random, randomInteger(random, bytesMax))
       case 'headed': {
         const headed = Buffer.concat([
           genuine.subarray(0, headerBytes),
-          randomBuffer(random, below(random, bytesMax - headerBytes)),
+          randomBuffer(random, randomInteger(random, bytesMax - headerBytes)),
         ])
-        if (below(random, 8) === 0) headed.writeUInt8(2 + below(random, 200), versionAt)
+        if (randomInteger(random, 8) === 0) headed.writeUInt8(2 + randomInteger(random, 200), versionAt)
         return headed
       }
       case 'truncated':
-        return genuine.subarray(0, below(random, genuine.length))
+        return genuine.subarray(0, randomInteger(random, genuine.length))
       case 'mutated':
         return mutate(random, genuine, others, Math.max(bytesMax, genuine.length))
       default:

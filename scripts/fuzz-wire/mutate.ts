@@ -1,4 +1,4 @@
-import { below, type Random } from '../../src/base/random.ts'
+import { type Random, randomInteger } from '../../src/base/random.ts'
 
 /** Bytes that often break decoders: huge lengths, deep nesting, numbers out of range, invalid UTF-8. */
 const stumblingBlocks: readonly Buffer[] = [
@@ -20,7 +20,7 @@ const stumblingBlocks: readonly Buffer[] = [
 /** Returns a copy with a few modified bytes. Some come from `others`. The result has at most `bytesMax` bytes. */
 export function mutate(random: Random, bytes: Uint8Array, others: readonly Uint8Array[], bytesMax: number): Buffer {
   let mutated: Buffer = Buffer.from(bytes)
-  for (let edits = 1 + below(random, 6); edits > 0; edits--) mutated = edit(random, mutated, others)
+  for (let edits = 1 + randomInteger(random, 6); edits > 0; edits--) mutated = edit(random, mutated, others)
   return mutated.subarray(0, bytesMax)
 }
 
@@ -28,24 +28,28 @@ export function mutate(random: Random, bytes: Uint8Array, others: readonly Uint8
 export function randomBuffer(random: Random, length: number): Buffer {
   const bytes = Buffer.allocUnsafe(length)
   for (let at = 0; at + 4 <= length; at += 4) bytes.writeUInt32LE(random.uint32(), at)
-  for (let at = length & ~3; at < length; at++) bytes[at] = below(random, 256)
+  for (let at = length & ~3; at < length; at++) bytes[at] = randomInteger(random, 256)
   return bytes
 }
 
 /** Returns a random item. Throws if there is none. */
 export function pick<T>(random: Random, items: readonly T[]): T {
-  const item = items[below(random, items.length)]
+  const item = items[randomInteger(random, items.length)]
   if (item === undefined) throw new Error('There is nothing to pick from.')
   return item
 }
 
 function edit(random: Random, bytes: Buffer, others: readonly Uint8Array[]): Buffer {
-  const at = below(random, bytes.length + 1)
-  const end = Math.min(bytes.length, at + 1 + below(random, 40))
+  const at = randomInteger(random, bytes.length + 1)
+  const end = Math.min(bytes.length, at + 1 + randomInteger(random, 40))
   const [front, cut, back] = [bytes.subarray(0, at), bytes.subarray(at, end), bytes.subarray(end)]
-  switch (below(random, 7)) {
+  switch (randomInteger(random, 7)) {
     case 0:
-      return Buffer.concat([front, cut.map((byte, i) => (i === 0 ? byte ^ (1 << below(random, 8)) : byte)), back])
+      return Buffer.concat([
+        front,
+        cut.map((byte, i) => (i === 0 ? byte ^ (1 << randomInteger(random, 8)) : byte)),
+        back,
+      ])
     case 1:
       return Buffer.concat([front, randomBuffer(random, cut.length), back])
     case 2:

@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises'
-import { below, type Random } from '../../src/base/random.ts'
+import { type Random, randomInteger } from '../../src/base/random.ts'
 
 const flagCount = 100
 /** Few, because the node remembers deleted segments for 30 days. */
@@ -61,8 +61,8 @@ export async function startLoad(urls: readonly string[], perSecond: number, rand
   }
   const ask = async () => {
     for (let i = 0; !stopped.signal.aborted; i++) {
-      const request = drawn[below(random, drawn.length)]!
-      const [flag, user] = [`flag-${below(random, flagCount)}`, `user-${below(random, 1_000)}`]
+      const request = drawn[randomInteger(random, drawn.length)]!
+      const [flag, user] = [`flag-${randomInteger(random, flagCount)}`, `user-${randomInteger(random, 1_000)}`]
       void send(urls[i % urls.length]!, request(flag, user, i))
       await delay(1_000 / perSecond)
     }

@@ -1,4 +1,4 @@
-import { below, type Random, sample } from '../../src/base/random.ts'
+import { type Random, randomInteger, sample } from '../../src/base/random.ts'
 import type {
   Bucketing,
   Condition,
@@ -59,14 +59,14 @@ export class Generator {
       if (this.#chance(30)) context[name] = this.#pick<Json>([...users, 7, true, this.#some(users, 3)])
     if (this.#chance(90))
       context.targetingKey = this.#chance(60)
-        ? `user-${below(this.#random, 1e6)}`
+        ? `user-${randomInteger(this.#random, 1e6)}`
         : this.#pick([...users, ...users, ...texts, ...numbers])
     return context
   }
 
   /** Returns a time at which a window or a schedule can change, or the millisecond before it. */
   time(): number {
-    return this.#pick(times) + ((below(this.#random, 97) - 48) * hourMs) / 4 - below(this.#random, 2)
+    return this.#pick(times) + ((randomInteger(this.#random, 97) - 48) * hourMs) / 4 - randomInteger(this.#random, 2)
   }
 
   comparison(op: OwnOperator, attribute: string): Condition {
@@ -88,7 +88,7 @@ export class Generator {
     return {
       ...this.#bucketing(algorithm),
       ...(isOwn && this.#chance(20) && { bucketBy: this.#some(attributes, 3) }),
-      ...(isOwn && this.#chance(30) && { coverage: below(this.#random, bucketsCount + 1) }),
+      ...(isOwn && this.#chance(30) && { coverage: randomInteger(this.#random, bucketsCount + 1) }),
       ...(this.#chance(30) && {
         schedule: this.#instants().map((at) => ({ at, weights: weights() })),
         curve: this.#maybe(70, ['linear', 'linear', 'step'] as const),
@@ -99,7 +99,7 @@ export class Generator {
 
   #flag(key: string): FlagDefinition {
     const targets = () => Object.fromEntries(this.#some(users, 4).map((user) => [user, this.#variation()]))
-    const rules = Array.from({ length: below(this.#random, 4) }, (_, index) => ({
+    const rules = Array.from({ length: randomInteger(this.#random, 4) }, (_, index) => ({
       ...(this.#chance(70) && { id: `rule-${index}` }),
       if: this.#condition(3),
       serve: this.#serve(),
@@ -131,7 +131,7 @@ export class Generator {
 
   #condition(depth: number, isOfItem = false): Condition {
     const inner = () => this.#condition(depth - 1, isOfItem)
-    const several = () => Array.from({ length: below(this.#random, 4) }, inner)
+    const several = () => Array.from({ length: randomInteger(this.#random, 4) }, inner)
     const kinds: (() => Condition)[] = [() => this.window()]
     if (depth > 0) {
       const items = () => this.#condition(depth - 1, true)
@@ -173,7 +173,9 @@ export class Generator {
   /** `precision` is 10 for weights with one decimal. */
   #weights(names: readonly string[], precision: number): Weight[] {
     const total = bucketsCount * precision
-    const cuts = names.slice(1).map(() => (this.#chance(15) ? this.#pick([0, total]) : below(this.#random, total)))
+    const cuts = names
+      .slice(1)
+      .map(() => (this.#chance(15) ? this.#pick([0, total]) : randomInteger(this.#random, total)))
     const ends = [...cuts.sort((a, b) => a - b), total]
     return names.map((variation, i) => ({ variation, weight: ((ends[i] ?? 0) - (ends[i - 1] ?? 0)) / precision }))
   }
@@ -188,11 +190,11 @@ export class Generator {
   }
 
   #chance(percentage: number): boolean {
-    return below(this.#random, 100) < percentage
+    return randomInteger(this.#random, 100) < percentage
   }
 
   #pick<Item>(items: readonly Item[]): Item {
-    return items[below(this.#random, items.length)] as Item
+    return items[randomInteger(this.#random, items.length)] as Item
   }
 
   #maybe<Item>(percentage: number, items: readonly Item[]): Item | undefined {
@@ -200,7 +202,7 @@ export class Generator {
   }
 
   #some<Item>(items: readonly Item[], most: number): Item[] {
-    return sample(this.#random, items, 1 + below(this.#random, most))
+    return sample(this.#random, items, 1 + randomInteger(this.#random, most))
   }
 }
 

@@ -1,5 +1,5 @@
 import { clockSkewMsMax } from './limits.ts'
-import { wallMsOf } from './register.ts'
+import { stampToWallMs } from './register.ts'
 
 /** A smaller difference may just be a slow response. */
 export const toleratedOffsetMs = 30_000
@@ -55,7 +55,7 @@ export class ClusterClock {
   mark(agoMs = 0): Readonly<Record<string, string>> {
     if (!this.isSet) return {}
     // A version from a node with a fast clock would cover stops that are yet to come.
-    const needsTime = agoMs > 0 || wallMsOf(this.#latest) > this.nowMs() + clockSkewMsMax
+    const needsTime = agoMs > 0 || stampToWallMs(this.#latest) > this.nowMs() + clockSkewMsMax
     return {
       'flags-seen': this.#latest,
       ...(needsTime && { 'flags-started': String(Math.round(this.nowMs() - agoMs)) }),

@@ -102,7 +102,7 @@ export function flagNotFound(flagKey: string, apiAdvice?: string): FlagsError {
 }
 
 /** Rejects a document. Lists up to 100 issues. */
-export function rejectionOfDocument(issues: readonly InputIssue[]): FlagsError {
+export function createDocumentError(issues: readonly InputIssue[]): FlagsError {
   const listed = issues.slice(0, issuesListedMax)
   const count =
     issues.length === listed.length ? '' : ` The response lists the first ${listed.length} of ${issues.length} errors.`

@@ -19,11 +19,11 @@ export class EventParser {
     if (!canEnd) return []
     const events = this.pending.split(blankLine)
     this.pending = events.pop() ?? ''
-    return events.map(fieldsOf)
+    return events.map(parseFields)
   }
 }
 
-function fieldsOf(event: string): EventFields {
+function parseFields(event: string): EventFields {
   const fields: Partial<Record<string, string>> = {}
   for (const line of event.split(lineBreak)) {
     const [, name, value = ''] = /^([^:]+):? ?(.*)/s.exec(line) ?? []

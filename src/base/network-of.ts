@@ -4,7 +4,7 @@ import ipaddr from 'ipaddr.js'
 export const fullIPv6 = /^((?:[1-9a-f][\da-f]{0,3}:){4})(?:[1-9a-f][\da-f]{0,3}:){3}[1-9a-f][\da-f]{0,3}$/
 
 /** Returns an IPv4 address, or the /64 prefix of an IPv6 address, which usually belongs to one customer. */
-export function networkOf(address: string): string {
+export function toNetwork(address: string): string {
   const [, prefix] = fullIPv6.exec(address) ?? []
   if (prefix) return `${prefix}:/64`
   if (!ipaddr.IPv6.isValid(address)) return address

@@ -5,19 +5,19 @@ export interface Random {
 }
 
 /** A uniform integer in [0, bound), for bounds from 1 to 2^32. */
-export function below(random: Random, bound: number): number {
+export function randomInteger(random: Random, bound: number): number {
   return Math.floor((random.uint32() / 0x1_0000_0000) * bound)
 }
 
 /** Uniform in [0, 1). */
-export function unit(random: Random): number {
+export function randomFraction(random: Random): number {
   return random.uint32() / 0x1_0000_0000
 }
 
 /** Random bytes as lowercase hex. */
 export function randomHex(random: Random, bytes: number): string {
   let text = ''
-  for (let i = 0; i < bytes; i++) text += below(random, 256).toString(16).padStart(2, '0')
+  for (let i = 0; i < bytes; i++) text += randomInteger(random, 256).toString(16).padStart(2, '0')
   return text
 }
 
@@ -26,7 +26,7 @@ export function sample<T>(random: Random, items: readonly T[], count: number): T
   const pool = [...items]
   const take = Math.min(count, pool.length)
   for (let i = 0; i < take; i++) {
-    const j = i + below(random, pool.length - i)
+    const j = i + randomInteger(random, pool.length - i)
     const held = pool[i] as T
     pool[i] = pool[j] as T
     pool[j] = held

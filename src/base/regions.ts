@@ -26,6 +26,6 @@ export function groupByRegion<Member extends Placed>(
 }
 
 /** Returns a text such as `0.3 ms` or `142 ms`. */
-export function roundTripText(ms: number): string {
+export function formatRoundTrip(ms: number): string {
   return `${ms.toFixed(ms < 10 ? 1 : 0)} ms`
 }

@@ -6,7 +6,7 @@ const nine = 0x39
 const comma = 0x2c
 
 /** Returns the schema of a register value, or 0 if it has none. Usually reads only the start. */
-export function registerSchemaOf(value: Uint8Array): number {
+export function readRegisterSchema(value: Uint8Array): number {
   const digit = value[beginning.length] ?? 0
   const isUsual = value[beginning.length + 1] === comma && beginning.every((byte, index) => value[index] === byte)
   if (isUsual && digit >= zero && digit <= nine) return digit - zero

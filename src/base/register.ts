@@ -5,7 +5,7 @@ export interface RegisterChange {
 }
 
 /** Extracts the epoch milliseconds from a stamp's first 12 hex digits. Returns 0 for ''. */
-export function wallMsOf(stamp: string): number {
+export function stampToWallMs(stamp: string): number {
   return Number.parseInt(stamp.slice(0, 12), 16) || 0
 }
 

@@ -1,7 +1,7 @@
 import type { InputIssue } from './errors.ts'
 
 /** Maps an issue in a translated definition back to its path in the original document. */
-export function translatedIssue(origin: string, { path, message }: InputIssue): InputIssue {
+export function translateIssue(origin: string, { path, message }: InputIssue): InputIssue {
   return { path: origin, message: path === '' ? message : `(imported as ${path}) ${message}` }
 }
 

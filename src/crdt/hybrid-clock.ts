@@ -1,5 +1,5 @@
 import { FlagsError } from '../base/errors.ts'
-import { wallMsOf } from '../base/register.ts'
+import { stampToWallMs } from '../base/register.ts'
 import { counterMax, makeStamp, noStamp, readCounter, type Stamp, stampWallMsMax, type Writer } from './stamp.ts'
 
 /** How far into the future a peer's stamp can pull this clock. */
@@ -35,9 +35,9 @@ export class HybridClock {
    * ahead.
    */
   restore(issued: Stamp, wallMs: number): void {
-    const isTooFar = wallMs >= plausibleWallMsMin && wallMsOf(issued) > wallMs + leadMsMax
-    if (isTooFar || wallMsOf(issued) > stampWallMsMax) return
-    this.#raise(wallMsOf(issued), readCounter(issued))
+    const isTooFar = wallMs >= plausibleWallMsMin && stampToWallMs(issued) > wallMs + leadMsMax
+    if (isTooFar || stampToWallMs(issued) > stampWallMsMax) return
+    this.#raise(stampToWallMs(issued), readCounter(issued))
     this.#issued = issued
   }
 
@@ -49,9 +49,9 @@ export class HybridClock {
   tick(wallMs: number, writer: Writer, after: Stamp = noStamp): Stamp {
     if (wallMs > stampWallMsMax) throw new FlagsError('CLOCK_UNTRUSTED', beyondAllStamps)
     const limitMs = this.#limitMs(wallMs)
-    if (wallMsOf(after) > limitMs) return makeStamp(...following(wallMsOf(after), readCounter(after)), writer)
+    if (stampToWallMs(after) > limitMs) return makeStamp(...following(stampToWallMs(after), readCounter(after)), writer)
     const own: Time = this.#wallMs > limitMs ? this.#issuedUntil(limitMs) : [this.#wallMs, this.#counter]
-    const latest = later(own, [wallMsOf(after), readCounter(after)])
+    const latest = later(own, [stampToWallMs(after), readCounter(after)])
     const next: Time = wallMs > latest[0] ? [Math.floor(wallMs), 0] : following(...latest)
     this.#wallMs = next[0]
     this.#counter = next[1]
@@ -64,7 +64,7 @@ export class HybridClock {
    * follow completely. Ignores stamps more than a day ahead.
    */
   observe(stamp: Stamp, wallMs: number): boolean {
-    const theirs = wallMsOf(stamp)
+    const theirs = stampToWallMs(stamp)
     const limit = Math.floor(wallMs) + observedAheadMsMax
     if (theirs <= limit) this.#raise(theirs, readCounter(stamp))
     else if (theirs <= wallMs + leadMsMax) this.#raise(Math.min(limit, stampWallMsMax), 0)
@@ -73,7 +73,7 @@ export class HybridClock {
 
   /** Returns the time of the last stamp, unless it is too far ahead. The clock can also have observed a wrong time. */
   #issuedUntil(limitMs: number): Time {
-    const wallMs = wallMsOf(this.#issued)
+    const wallMs = stampToWallMs(this.#issued)
     return wallMs <= limitMs ? [wallMs, readCounter(this.#issued)] : [0, 0]
   }
 

@@ -1,4 +1,4 @@
-import { wallMsOf } from '../base/register.ts'
+import { stampToWallMs } from '../base/register.ts'
 import { joinFlat } from '../base/text/join-flat.ts'
 
 declare const brand: unique symbol
@@ -45,6 +45,6 @@ export function readCounter(stamp: Stamp): number {
 
 /** Returns the stamp directly after `stamp`, for a record that every node derives without coordination. */
 export function stampAfter(stamp: Stamp, writer: Writer): Stamp {
-  const [wallMs, counter] = [wallMsOf(stamp), readCounter(stamp)]
+  const [wallMs, counter] = [stampToWallMs(stamp), readCounter(stamp)]
   return counter < counterMax ? makeStamp(wallMs, counter + 1, writer) : makeStamp(wallMs + 1, 0, writer)
 }

@@ -1,7 +1,7 @@
 import type { z } from 'zod'
 import type { Warning } from '../authoring/warnings/warning.ts'
 import type { DocumentFormat } from '../base/document-formats.ts'
-import { FlagsError, type InputIssue, rejectionOfDocument } from '../base/errors.ts'
+import { createDocumentError, FlagsError, type InputIssue } from '../base/errors.ts'
 import { jsonDepthMax } from '../base/limits.ts'
 import type { FileCoverage } from '../evaluation/model/flag-properties.ts'
 import { shapeIssues } from '../evaluation/model/values/shape-issues.ts'
@@ -60,5 +60,5 @@ export function readVendor<Schema extends z.ZodType>(
 /** Throws FlagsError INVALID if there are issues. */
 export function rejectIssues(issues: readonly InputIssue[]): void {
   if (issues.length === 0) return
-  throw rejectionOfDocument(issues)
+  throw createDocumentError(issues)
 }

@@ -1,7 +1,7 @@
 import type { Warning } from '../authoring/warnings/warning.ts'
 import type { DocumentFormat } from '../base/document-formats.ts'
 import { FlagsError, type InputIssue } from '../base/errors.ts'
-import { translatedIssue, withoutRepeated } from '../base/translated-issues.ts'
+import { translateIssue, withoutRepeated } from '../base/translated-issues.ts'
 import { parseFlag, parseSegment } from '../evaluation/compile/check/parse.ts'
 import type { FileCoverage } from '../evaluation/model/flag-properties.ts'
 import { withoutMalformed } from './leave-out.ts'
@@ -110,6 +110,6 @@ function issuesOf(
     return []
   } catch (error) {
     if (!(error instanceof FlagsError)) throw error
-    return error.faults.map((issue) => translatedIssue(origin, issue))
+    return error.faults.map((issue) => translateIssue(origin, issue))
   }
 }

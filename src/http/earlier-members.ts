@@ -1,6 +1,6 @@
 import type { FastifyRequest, onSendHookHandler } from 'fastify'
 import { type LeveledFeature, leveledFeatures } from '../base/feature-level.ts'
-import { firstNames } from '../base/text/list-text.ts'
+import { abbreviateList } from '../base/text/list-text.ts'
 import { addWarning, warnAfterWrites } from './add-warning.ts'
 import { otherNodes } from './other-nodes.ts'
 import type { MeshMember, NodeView } from './ports.ts'
@@ -52,5 +52,5 @@ function sentenceOf(members: readonly MeshMember[], effects: readonly string[]):
   const names = members.map(({ name, address, version }) => `${name || address}${version ? ` (${version})` : ''}`)
   const [verb, pronoun] = members.length === 1 ? ['runs', 'it'] : ['run', 'them']
   const lacks = new Intl.ListFormat('en').format(effects)
-  return `${firstNames(names, namedMax)} ${verb} an earlier release, where ${lacks}: upgrade ${pronoun}`
+  return `${abbreviateList(names, namedMax)} ${verb} an earlier release, where ${lacks}: upgrade ${pronoun}`
 }

@@ -1,4 +1,4 @@
-import { neighboursToldMax } from '../base/limits.ts'
+import { neighborsListedMax } from '../base/limits.ts'
 import { groupByRegion } from '../base/regions.ts'
 import type { MeshMember, NodeView } from './ports.ts'
 
@@ -43,17 +43,17 @@ export function neighbours({ id, members }: Pick<NodeView, 'id' | 'members'>): (
     const others = regions.flatMap(({ isOwn, urls }) => (isOwn ? [] : urls.map((url, turn) => ({ url, turn }))))
     const distant = others
       .sort((a, b) => a.turn - b.turn)
-      .slice(0, Math.max(distantMin, neighboursToldMax - near.length))
+      .slice(0, Math.max(distantMin, neighborsListedMax - near.length))
       .map(({ url }) => url)
-    const all = [...near.slice(0, neighboursToldMax - distant.length), ...distant]
+    const all = [...near.slice(0, neighborsListedMax - distant.length), ...distant]
     return { 'flags-nodes': all.join(', '), ...(distant.length > 0 && { 'flags-distant-nodes': distant.join(', ') }) }
   }
 }
 
 function someOf(urls: readonly string[]): readonly string[] {
-  if (urls.length <= neighboursToldMax) return urls
+  if (urls.length <= neighborsListedMax) return urls
   const start = Math.floor(Math.random() * urls.length)
-  return Array.from({ length: neighboursToldMax }, (_, i) => urls[(start + i) % urls.length] as string)
+  return Array.from({ length: neighborsListedMax }, (_, i) => urls[(start + i) % urls.length] as string)
 }
 
 /**

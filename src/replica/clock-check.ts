@@ -1,6 +1,6 @@
 import { type Correction, correctedMs, type Now } from '../base/clock.ts'
 import { clockSkewMsMax } from '../base/limits.ts'
-import { wallMsOf } from '../base/register.ts'
+import { stampToWallMs } from '../base/register.ts'
 import { leadMsMax, plausibleWallMsMin } from '../crdt/hybrid-clock.ts'
 import type { Address, ReplicaEvent, ReplicaNotes } from './ports.ts'
 
@@ -249,7 +249,7 @@ export class ClockCheck {
 
 /** Earlier releases stored the time only with these events. */
 export function lastStoredWallMs({ wallMs, issued, lastContactWallMs }: ReplicaNotes): number {
-  return wallMs || Math.max(wallMsOf(issued), lastContactWallMs)
+  return wallMs || Math.max(stampToWallMs(issued), lastContactWallMs)
 }
 
 /** True if two peers have the same time. Both differences can contain delays. */

@@ -1,5 +1,5 @@
 import type { Now } from '../base/clock.ts'
-import { recentDeletionMs, wallMsOf } from '../base/register.ts'
+import { recentDeletionMs, stampToWallMs } from '../base/register.ts'
 import { emptyRoot } from '../crdt/digest.ts'
 import type { RegisterHead } from '../crdt/register.ts'
 import { lastStoredWallMs } from './clock-check.ts'
@@ -78,7 +78,7 @@ export class DeletionHorizon {
 
 /** True if an older release could already have dropped this value's tombstone. */
 export function predates({ stamp, isTombstone }: RegisterHead, forgotAtWallMs: number): boolean {
-  return !isTombstone && wallMsOf(stamp) < forgotAtWallMs - recentDeletionMs
+  return !isTombstone && stampToWallMs(stamp) < forgotAtWallMs - recentDeletionMs
 }
 
 /** True for a tombstone that earlier releases have removed by this time. */

@@ -1,5 +1,5 @@
 import type { Now } from '../base/clock.ts'
-import { wallMsOf } from '../base/register.ts'
+import { stampToWallMs } from '../base/register.ts'
 import { leadMsMax } from '../crdt/hybrid-clock.ts'
 import type { RegisterRecord } from '../crdt/register.ts'
 import type { Counters } from './counters.ts'
@@ -31,7 +31,7 @@ export class FutureStamps {
 
   /** This record took effect. */
   onMerged(now: Now, record: RegisterRecord): void {
-    const stampedMs = wallMsOf(record.stamp)
+    const stampedMs = stampToWallMs(record.stamp)
     if (stampedMs > this.#greatestWallMs) this.#greatestWallMs = stampedMs
     if (stampedMs <= now.wallMs + leadMsMax) return
     this.#counters.add('stamps_astray')

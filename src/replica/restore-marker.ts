@@ -1,4 +1,4 @@
-import { wallMsOf } from '../base/register.ts'
+import { stampToWallMs } from '../base/register.ts'
 import { restoreMarkerKey } from '../base/register-keys.ts'
 import type { RegisterRecord } from '../crdt/register.ts'
 import { makeStamp, noStamp } from '../crdt/stamp.ts'
@@ -31,7 +31,7 @@ export function readRestoreMarker(rules: Pick<Collection, 'get'>): RestoreMarker
   const { stamp = '', value } = rules.get(restoreMarkerKey) ?? {}
   if (!value) return undefined
   // The first markers had no fields, and the backup's time in their stamp.
-  const defaults = { backupWallMs: wallMsOf(stamp), restoredWallMs: 0, members: [] }
+  const defaults = { backupWallMs: stampToWallMs(stamp), restoredWallMs: 0, members: [] }
   try {
     return { ...defaults, ...JSON.parse(new TextDecoder().decode(value)) }
   } catch {

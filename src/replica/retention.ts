@@ -1,4 +1,4 @@
-import { wallMsOf } from '../base/register.ts'
+import { stampToWallMs } from '../base/register.ts'
 import type { RegisterHead, RegisterRecord } from '../crdt/register.ts'
 
 /** Registers expire on the hour, so that nodes agree despite small clock skew. */
@@ -37,7 +37,7 @@ export function keepAll(): Retention {
 
 /** True if a register with the lifetime `keptMs` had expired at the last full hour before `wallMs`. */
 export function isExpired(record: Pick<RegisterHead, 'stamp'>, wallMs: number, keptMs: number): boolean {
-  return wallMsOf(record.stamp) < Math.floor(wallMs / expiryGridMs) * expiryGridMs - keptMs
+  return stampToWallMs(record.stamp) < Math.floor(wallMs / expiryGridMs) * expiryGridMs - keptMs
 }
 
 /** True while other nodes may still have registers that expired at the full hour. */

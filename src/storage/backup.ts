@@ -3,7 +3,7 @@ import { DatabaseSync } from 'node:sqlite'
 import { crc32 } from 'node:zlib'
 import { FlagsError } from '../base/errors.ts'
 import type { Steps } from '../base/pauses/steps.ts'
-import { wallMsOf } from '../base/register.ts'
+import { stampToWallMs } from '../base/register.ts'
 import { isLogKey, isWebhookKey, parseRegisterKey, restoreMarkerKey } from '../base/register-keys.ts'
 import type { RegisterRecord } from '../crdt/register.ts'
 import type { ReplicaNotes } from '../replica/ports.ts'
@@ -83,7 +83,7 @@ export function* verifyBackup(path: string, name = path): Steps<Backup> {
     const sizes = { registers: 0, webhooks: 0, rulesetBytes: 0, logBytes: 0 }
     let lastRestoreWallMs = 0
     for (const { key, stamp, value } of readRegisters(database)) {
-      if (key === restoreMarkerKey) lastRestoreWallMs = wallMsOf(stamp)
+      if (key === restoreMarkerKey) lastRestoreWallMs = stampToWallMs(stamp)
       sizes.registers++
       if (isWebhookKey(key) && value) sizes.webhooks++
       else if (isLogKey(key)) sizes.logBytes += key.length + (value?.length ?? 0)

@@ -1,6 +1,6 @@
 import type { DatabaseSync, StatementSync } from 'node:sqlite'
 import { parseRegisterKey } from '../base/register-keys.ts'
-import { registerSchemaOf } from '../base/register-schema.ts'
+import { readRegisterSchema } from '../base/register-schema.ts'
 import type { RegisterRecord } from '../crdt/register.ts'
 import { checksumOf } from './checksums.ts'
 
@@ -50,12 +50,12 @@ export class FallbackTable {
   /** Must run before a record replaces the value in the table `register`, in the same transaction. */
   beforePut(record: RegisterRecord): void {
     if (!parseRegisterKey(record.key)) return
-    const schema = record.value === null ? 0 : registerSchemaOf(record.value)
+    const schema = record.value === null ? 0 : readRegisterSchema(record.value)
     if (schema <= commonSchema && !this.#keys.has(record.key)) return
     const held = this.#held.get(record.key) as RegisterRecord | undefined
     if (!held || held.stamp >= record.stamp) return
     this.#removeFrom(record.key, schema)
-    if (held.value === null || registerSchemaOf(held.value) >= schema) return
+    if (held.value === null || readRegisterSchema(held.value) >= schema) return
     this.#keys.add(held.key)
     const insert = this.#prepare('INSERT OR REPLACE INTO fallback VALUES (?, ?, ?, ?, ?)')
     insert.run(held.key, held.stamp, held.seen, held.value, checksumOf(held))
@@ -69,8 +69,10 @@ export class FallbackTable {
   records(): RegisterRecord[] {
     return [...this.#keys].flatMap((key) => {
       const held = this.#held.get(key) as RegisterRecord | undefined
-      const schema = held?.value ? registerSchemaOf(held.value) : 0
-      return this.#rowsOf(key).filter((row) => checksumOf(row) === row.checksum && registerSchemaOf(row.value) < schema)
+      const schema = held?.value ? readRegisterSchema(held.value) : 0
+      return this.#rowsOf(key).filter(
+        (row) => checksumOf(row) === row.checksum && readRegisterSchema(row.value) < schema,
+      )
     })
   }
 
@@ -78,7 +80,7 @@ export class FallbackTable {
   #removeFrom(key: string, schema: number): void {
     if (!this.#keys.has(key)) return
     const remove = this.#prepare('DELETE FROM fallback WHERE key = ? AND stamp = ?')
-    for (const { stamp, value } of this.#rowsOf(key)) if (registerSchemaOf(value) >= schema) remove.run(key, stamp)
+    for (const { stamp, value } of this.#rowsOf(key)) if (readRegisterSchema(value) >= schema) remove.run(key, stamp)
   }
 
   #rowsOf(key: string): FallbackRow[] {

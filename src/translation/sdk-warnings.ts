@@ -1,7 +1,7 @@
 import type { Warning } from '../authoring/warnings/warning.ts'
 import { nodeTime } from '../base/node-time.ts'
 import type { Steps } from '../base/pauses/steps.ts'
-import { firstNames } from '../base/text/list-text.ts'
+import { abbreviateList } from '../base/text/list-text.ts'
 import type { Permissions } from '../catalog/audit-log/permissions.ts'
 import type { Surroundings } from '../catalog/warnings/change-warnings.ts'
 import type { Existing } from '../evaluation/compile/check/check-references.ts'
@@ -70,7 +70,7 @@ function* lossesAmong(
   if (!first) return []
   const [{ key }, mismatch] = first
   const keys = Array.from(mismatches.keys(), (flag) => flag.key)
-  const loss = lossText([sdks], firstNames(keys, dependentsNamed), environment, mismatch)
+  const loss = lossText([sdks], abbreviateList(keys, dependentsNamed), environment, mismatch)
   return [{ code: 'SDK_UNSUPPORTED', path: '', message: `${loss} The reason for ${key}: ${mismatch.reason}.` }]
 }
 

@@ -1,7 +1,7 @@
 import { SocketAddress } from 'node:net'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { fullIPv6, networkOf } from '../../src/base/network-of.ts'
+import { fullIPv6, toNetwork } from '../../src/base/network-of.ts'
 
 test('the shortcut for full IPv6 addresses agrees with parsing them', () => {
   const groups = fc.array(fc.nat(0xffff), { minLength: 7, maxLength: 7 })
@@ -9,7 +9,7 @@ test('the shortcut for full IPv6 addresses agrees with parsing them', () => {
     fc.property(groups, (groups) => {
       const address = `2a00:${groups.map((group) => group.toString(16)).join(':')}`
       expect(fullIPv6.test(address)).toBe(!groups.includes(0))
-      expect(networkOf(address)).toBe(networkOf(address.toUpperCase()))
+      expect(toNetwork(address)).toBe(toNetwork(address.toUpperCase()))
       if (fullIPv6.test(address)) expect(new SocketAddress({ address, family: 'ipv6' }).address).toBe(address)
     }),
   )

@@ -6,19 +6,19 @@ import {
   parseLogKey,
   parseRegisterKey,
   partName,
-  registerKeyOf,
   resourceKey,
+  toRegisterKey,
 } from '../../src/base/register-keys.ts'
 
 test('each key is parsed to its original parts, and only by its own parser', () => {
   const flag = { kind: 'flag', namespace: 'ns', key: 'a/b', part: 'switch', environment: 'qa' } as const
-  const flagKey = registerKeyOf(resourceKey('flag', 'ns', 'a/b'), 'switch|qa')
+  const flagKey = toRegisterKey(resourceKey('flag', 'ns', 'a/b'), 'switch|qa')
   const segmentKey = resourceKey('segment', 'ns', 's')
   const apiKey = 'apikey|00ff'
   const logKey = logRegisterKey(loggedResource('ns', 'flag', 'a/b'), '1f')
   expect(parseRegisterKey(flagKey)).toEqual(flag)
   expect(parseRegisterKey('flag|ns|a/b|definition')).toMatchObject({ part: 'definition' })
-  expect([flagKey, segmentKey, registerKeyOf(segmentKey, '')].map(partName)).toEqual(['switch|qa', '', ''])
+  expect([flagKey, segmentKey, toRegisterKey(segmentKey, '')].map(partName)).toEqual(['switch|qa', '', ''])
   expect(parseRegisterKey(segmentKey)).toEqual({ kind: 'segment', namespace: 'ns', key: 's' })
   expect([logKey, apiKey, flagKey, segmentKey].map(isLogKey)).toEqual([true, false, false, false])
   expect(parseLogKey(logKey)).toEqual({

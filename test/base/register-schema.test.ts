@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { registerSchemaOf } from '../../src/base/register-schema.ts'
+import { readRegisterSchema } from '../../src/base/register-schema.ts'
 
 test.each([
   ['{"schema":2,"birth":"","ended":"","data":{}}', 2],
@@ -12,5 +12,5 @@ test.each([
   ['not JSON', 0],
   ['', 0],
 ])('%s has schema %d', (value, schema) => {
-  expect(registerSchemaOf(new TextEncoder().encode(value))).toBe(schema)
+  expect(readRegisterSchema(new TextEncoder().encode(value))).toBe(schema)
 })

@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { wallMsOf } from '../../src/base/register.ts'
+import { stampToWallMs } from '../../src/base/register.ts'
 import { HybridClock, leadMsMax, observedAheadMsMax } from '../../src/crdt/hybrid-clock.ts'
 import {
   counterMax,
@@ -87,9 +87,9 @@ test('for all clocks and peers, a stamp is unique, exceeds what it overwrites, a
       for (const { stamp, over, wallMs } of writes) {
         expect(stamp > over).toBe(true)
         expect(isIssuable(stamp)).toBe(true)
-        const isFar = wallMsOf(over) > wallMs + leadMsMax
+        const isFar = stampToWallMs(over) > wallMs + leadMsMax
         if (wallMs >= noonMs - hourMs && !isFar)
-          expect(wallMsOf(stamp)).toBeLessThanOrEqual(Math.max(wallMs, 0) + leadMsMax + 1)
+          expect(stampToWallMs(stamp)).toBeLessThanOrEqual(Math.max(wallMs, 0) + leadMsMax + 1)
       }
     }),
   )
@@ -100,8 +100,8 @@ test('what a peer sends from the future moves the clock by half a second at most
     fc.property(wallMs, fc.oneof(foreign, astray), (now, stamp) => {
       const clock = new HybridClock()
       const followed = clock.observe(stamp, now)
-      expect(followed).toBe(wallMsOf(stamp) <= now + 500)
-      expect(wallMsOf(tick(clock, now))).toBeLessThanOrEqual(now + 500)
+      expect(followed).toBe(stampToWallMs(stamp) <= now + 500)
+      expect(stampToWallMs(tick(clock, now))).toBeLessThanOrEqual(now + 500)
       if (followed) expect(tick(clock, now) > stamp).toBe(true)
     }),
   )
@@ -119,7 +119,7 @@ test('a peer half a second ahead is followed, one a millisecond more is followed
 
 test('a counter that overflows carries into the milliseconds', () => {
   const stamp = tick(new HybridClock(), 0, makeStamp(noonMs, counterMax, 'f'.repeat(16)))
-  expect(wallMsOf(stamp)).toBe(noonMs + 1)
+  expect(stampToWallMs(stamp)).toBe(noonMs + 1)
   expect(readCounter(stamp)).toBe(0)
 })
 
@@ -139,9 +139,9 @@ test('a write over a stamp a century ahead is stamped just above it, and no othe
 test('a stamp a day ahead moves the clock, one a millisecond more does not', () => {
   const clock = new HybridClock()
   tick(clock, noonMs, makeStamp(noonMs + leadMsMax + 1, 0, 'f'.repeat(16)))
-  expect(wallMsOf(tick(clock, noonMs))).toBe(noonMs)
+  expect(stampToWallMs(tick(clock, noonMs))).toBe(noonMs)
   tick(clock, noonMs, makeStamp(noonMs + leadMsMax, 0, 'f'.repeat(16)))
-  expect(wallMsOf(tick(clock, noonMs))).toBe(noonMs + leadMsMax)
+  expect(stampToWallMs(tick(clock, noonMs))).toBe(noonMs + leadMsMax)
 })
 
 test('the greatest possible stamp cannot be overwritten: the write fails, and the clock is unchanged', () => {
@@ -153,17 +153,17 @@ test('the greatest possible stamp cannot be overwritten: the write fails, and th
   expect(tick(clock, noonMs).slice(0, 16)).toBe(makeStamp(noonMs, 0, ''))
   // The same holds if the stamp is less than a day ahead.
   expect(() => tick(clock, stampWallMsMax - hourMs, last)).toThrow(/last possible stamp/)
-  expect(wallMsOf(tick(clock, stampWallMsMax - hourMs))).toBe(stampWallMsMax - hourMs)
+  expect(stampToWallMs(tick(clock, stampWallMsMax - hourMs))).toBe(stampWallMsMax - hourMs)
 })
 
 test('a clock that was a year ahead and was corrected uses the right time immediately, and after a restart', () => {
   const clock = new HybridClock()
   const wrong = tick(clock, noonMs + yearMs)
   const right = tick(clock, noonMs)
-  expect(wallMsOf(right)).toBe(noonMs)
+  expect(stampToWallMs(right)).toBe(noonMs)
   const restarted = new HybridClock()
   restarted.restore(wrong, noonMs)
-  expect(wallMsOf(tick(restarted, noonMs))).toBe(noonMs)
+  expect(stampToWallMs(tick(restarted, noonMs))).toBe(noonMs)
   expect(tick(restarted, noonMs, wrong) > wrong).toBe(true)
 })
 
@@ -181,7 +181,7 @@ test('a machine whose clock is reset to 1970 continues after its last stamp', ()
   woken.restore(before.issued, 1_000)
   const stamp = tick(woken, 1_000)
   expect(stamp > issued).toBe(true)
-  expect(wallMsOf(stamp)).toBe(noonMs)
+  expect(stampToWallMs(stamp)).toBe(noonMs)
   expect(tick(woken, 2_000) > stamp).toBe(true)
 })
 
@@ -189,7 +189,7 @@ test('a clock beyond the year 2199 issues no stamps and reports the reason', () 
   const clock = new HybridClock()
   expect(() => tick(clock, stampWallMsMax + 1)).toThrow(/beyond the year 2199/)
   expect(() => tick(clock, stampWallMsMax + 1)).toThrow(expect.objectContaining({ code: 'CLOCK_UNTRUSTED' }))
-  expect(wallMsOf(tick(clock, noonMs))).toBe(noonMs)
+  expect(stampToWallMs(tick(clock, noonMs))).toBe(noonMs)
 })
 
 test('within one millisecond the clock follows the greater counter, its own or that of a peer', () => {
@@ -205,7 +205,7 @@ test('within one millisecond the clock follows the greater counter, its own or t
 test('a stamp a day ahead takes the clock half a second along, one beyond that not at all', () => {
   const near = new HybridClock()
   expect(near.observe(makeStamp(noonMs + leadMsMax, 0, 'f'.repeat(16)), noonMs)).toBe(false)
-  expect(wallMsOf(tick(near, noonMs))).toBe(noonMs + observedAheadMsMax)
+  expect(stampToWallMs(tick(near, noonMs))).toBe(noonMs + observedAheadMsMax)
   const far = new HybridClock()
   expect(far.observe(makeStamp(noonMs + leadMsMax + 1, 0, 'f'.repeat(16)), noonMs)).toBe(false)
   expect(tick(far, noonMs).slice(0, 16)).toBe(makeStamp(noonMs, 0, ''))
@@ -235,7 +235,7 @@ test('from 1 January 2026 on a clock is believed, also when it went back by days
   ] as const) {
     const clock = new HybridClock()
     tick(clock, lateMs)
-    expect(wallMsOf(tick(clock, nowMs))).toBe(expectedMs)
+    expect(stampToWallMs(tick(clock, nowMs))).toBe(expectedMs)
     const restarted = new HybridClock()
     restarted.restore(makeStamp(lateMs, 0, 'e'.repeat(16)), nowMs)
     expect(restarted.issued === noStamp).toBe(expectedMs === bornMs)

@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { wallMsOf } from '../../src/base/register.ts'
+import { stampToWallMs } from '../../src/base/register.ts'
 import { compareRecords, isConflict } from '../../src/crdt/merge.ts'
 import type { RegisterRecord } from '../../src/crdt/register.ts'
 import { isIssuable, isStamp, makeStamp, noStamp, readCounter, stampWallMsMax } from '../../src/crdt/stamp.ts'
@@ -65,6 +65,6 @@ test('no stamp of the year 2200 has been issued, and the last of 2199 may have b
 })
 
 test('no stamp is of the beginning of all time', () => {
-  expect([wallMsOf(noStamp), readCounter(noStamp)]).toEqual([0, 0])
-  expect([wallMsOf(at(7)), readCounter(makeStamp(7, 9, writer))]).toEqual([7, 9])
+  expect([stampToWallMs(noStamp), readCounter(noStamp)]).toEqual([0, 0])
+  expect([stampToWallMs(at(7)), readCounter(makeStamp(7, 9, writer))]).toEqual([7, 9])
 })

@@ -1,6 +1,6 @@
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { registerKeyOf, resourceKey } from '../../src/base/register-keys.ts'
+import { resourceKey, toRegisterKey } from '../../src/base/register-keys.ts'
 import { RegisterFile } from '../../src/storage/register-file.ts'
 import { ask } from '../support/cluster/api.ts'
 import { makeDirectory, startNode, uniqueCluster } from '../support/cluster/node-process.ts'
@@ -29,7 +29,7 @@ test('a node that is rolled back serves the earlier version of a flag that it ca
     fallthrough: { variation: 'b' },
   })
   await newer.end('SIGTERM')
-  writeAsNewerRelease(place.dataDir, registerKeyOf(resourceKey('flag', 'default', 'f'), 'targeting|default'))
+  writeAsNewerRelease(place.dataDir, toRegisterKey(resourceKey('flag', 'default', 'f'), 'targeting|default'))
 
   const outdated = [{ kind: 'flag', namespace: 'default', key: 'f', served: 'earlier' }]
   for (const workers of ['1', '2']) {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { wallMsOf } from '../../src/base/register.ts'
+import { stampToWallMs } from '../../src/base/register.ts'
 import { RegisterMap } from '../../src/crdt/register-map.ts'
 import { makeStamp, noStamp } from '../../src/crdt/stamp.ts'
 import { Acknowledgement } from '../../src/replica/acknowledgement.ts'
@@ -29,7 +29,7 @@ function nodeWith(...peers: readonly string[]) {
   const acknowledged: [number, string][] = []
   const sent: [string, readonly Ack[]][] = []
   const emit = (event: ReplicaEvent) => {
-    if (event.type === 'acknowledged') acknowledged.push([wallMsOf(event.stamp), event.by])
+    if (event.type === 'acknowledged') acknowledged.push([stampToWallMs(event.stamp), event.by])
   }
   const acknowledgement = new Acknowledgement({
     effects: { emit } as Effects,

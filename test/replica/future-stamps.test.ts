@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { wallMsOf } from '../../src/base/register.ts'
+import { stampToWallMs } from '../../src/base/register.ts'
 import { makeStamp, noStamp, type Stamp, stampWallMsMax, wallMsMax } from '../../src/crdt/stamp.ts'
 import { Simulation } from '../simulator/simulation.ts'
 import { bytes } from '../simulator/workload.ts'
@@ -45,7 +45,7 @@ test('a stamp of the last millisecond there is costs its own register, and no ot
   receive(bench, 'k', makeStamp(stampWallMsMax, 65_535, stranger))
   expect(() => bench.write({ key: 'k', value: bytes('ours') })).toThrow(/last possible stamp/)
   const { stamp } = bench.write({ key: 'other', value: bytes('ours') })
-  expect(wallMsOf(stamp)).toBe(bench.now().wallMs)
+  expect(stampToWallMs(stamp)).toBe(bench.now().wallMs)
 })
 
 test('a register from a century ahead is merged, told once a minute, and written just above by each of its writers', () => {
@@ -64,7 +64,7 @@ test('a register from a century ahead is merged, told once a minute, and written
   expect(new Set(stamps).size).toBe(3)
   expect(bench.rules.get('k')?.stamp).toBe(stamps[2])
   const other = bench.write({ key: 'other', value: bytes('ours') })
-  expect(wallMsOf(other.stamp)).toBe(bench.now().wallMs)
+  expect(stampToWallMs(other.stamp)).toBe(bench.now().wallMs)
   bench.pass(61_000)
   receive(bench, 'm', makeStamp(far + 61_000, 7, stranger))
   expect(bench.eventsOf('astray').map(({ count }) => count)).toEqual([1, 5])
@@ -84,7 +84,7 @@ test('after a node whose clock was a year ahead, healthy nodes date their writes
   simulation.run(90_000)
   const concurrent = [ahead, simulation.node(2)].map((node) => node.write([{ key: 'theirs', value: bytes(node.id) }]))
   const others = simulation.running.map((node) => node.write([{ key: `of-${node.id}`, value: bytes('1') }]))
-  for (const { stamp } of others) expect(wallMsOf(stamp)).toBeLessThan(healthy.now().wallMs + 1_000)
+  for (const { stamp } of others) expect(stampToWallMs(stamp)).toBeLessThan(healthy.now().wallMs + 1_000)
   for (const { stamp } of concurrent) expect(stamp > over.stamp).toBe(true)
   simulation.run(1_000)
   simulation.converge(30_000)
@@ -94,5 +94,5 @@ test('after a node whose clock was a year ahead, healthy nodes date their writes
   simulation.crash(ahead)
   simulation.start(ahead)
   const later = ahead.write([{ key: 'after', value: bytes('1') }])
-  expect(wallMsOf(later.stamp)).toBeLessThan(healthy.now().wallMs + 1_000)
+  expect(stampToWallMs(later.stamp)).toBeLessThan(healthy.now().wallMs + 1_000)
 })

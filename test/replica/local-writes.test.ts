@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { FlagsError } from '../../src/base/errors.ts'
 import { pendingWritesMax, registersAtOnceMax } from '../../src/base/limits.ts'
-import { wallMsOf } from '../../src/base/register.ts'
+import { stampToWallMs } from '../../src/base/register.ts'
 import { makeStamp, noStamp } from '../../src/crdt/stamp.ts'
 import { noNotes } from '../../src/replica/ports.ts'
 import { bytes } from '../simulator/workload.ts'
@@ -159,7 +159,7 @@ test('one peer is not enough to call a clock off', () => {
   const bench = new BenchReplica()
   bench.up(...peers)
   bench.replica.onPacket(bench.now(), peers[0] as string, packetOf(bench.now(), { wallMs: 0 }))
-  expect(wallMsOf(bench.write({ key: 'k', value: null }).stamp)).toBe(bench.now().wallMs)
+  expect(stampToWallMs(bench.write({ key: 'k', value: null }).stamp)).toBe(bench.now().wallMs)
 })
 
 test('a packet that was long under way does not make a clock look off', () => {

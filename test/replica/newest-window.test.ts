@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { below, seededRandom } from '../../src/base/random.ts'
+import { randomInteger, seededRandom } from '../../src/base/random.ts'
 import { packedBytesMax } from '../../src/crdt/delta.ts'
 import type { RegisterRecord } from '../../src/crdt/register.ts'
 import { RegisterMap } from '../../src/crdt/register-map.ts'
@@ -54,8 +54,8 @@ test('the newest entries are kept after thousands of changes to a few of them, t
     value: null,
   })
   const records = [
-    ...Array.from({ length: 2_000 }, (_, i) => written(below(random, 5), 1 + i)),
-    ...Array.from({ length: 200 }, () => written(below(random, 60), 1_990 + below(random, 20))),
+    ...Array.from({ length: 2_000 }, (_, i) => written(randomInteger(random, 5), 1 + i)),
+    ...Array.from({ length: 200 }, () => written(randomInteger(random, 60), 1_990 + randomInteger(random, 20))),
   ]
   for (const newestMax of [1, 7, 30]) {
     const limits = { newestMax, newestBytesMax: Number.POSITIVE_INFINITY }

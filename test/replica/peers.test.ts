@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { below, seededRandom } from '../../src/base/random.ts'
+import { randomInteger, seededRandom } from '../../src/base/random.ts'
 import { type Peer, PeerTable } from '../../src/replica/gossip/peers.ts'
 
 function tableOf(addresses: Iterable<string>): PeerTable {
@@ -17,8 +17,8 @@ test('whoever comes and goes, those who are there are found, and stand in a ring
   const table = new PeerTable()
   const there = new Set<string>()
   for (let i = 0; i < 500; i++) {
-    const address = String.fromCharCode(97 + below(random, 26))
-    if (below(random, 2) === 0) {
+    const address = String.fromCharCode(97 + randomInteger(random, 26))
+    if (randomInteger(random, 2) === 0) {
       table.add(address, address)
       there.add(address)
     } else {

@@ -1,4 +1,4 @@
-import { type RegisterChange, wallMsOf } from '../../src/base/register.ts'
+import { type RegisterChange, stampToWallMs } from '../../src/base/register.ts'
 import { leadMsMax, plausibleWallMsMin } from '../../src/crdt/hybrid-clock.ts'
 import { compareRecords } from '../../src/crdt/merge.ts'
 import type { RegisterRecord } from '../../src/crdt/register.ts'
@@ -50,8 +50,8 @@ export class AcknowledgedWrites {
     const { wallMs } = node.now()
     // A node whose wall clock is certainly wrong trusts its last stamp, and the true time that it saw before.
     const trueMs = SimClock.epochWallMs + this.#simulation.queue.nowMs
-    const latestMs = wallMs >= plausibleWallMsMin ? wallMs : Math.max(trueMs, wallMsOf(issued ?? noStamp))
-    const isAstray = (stamp: Stamp) => wallMsOf(stamp) > latestMs + leadMsMax
+    const latestMs = wallMs >= plausibleWallMsMin ? wallMs : Math.max(trueMs, stampToWallMs(issued ?? noStamp))
+    const isAstray = (stamp: Stamp) => stampToWallMs(stamp) > latestMs + leadMsMax
     this.#demand(issued !== null, `${node.address} restarted without the last stamp that it had acknowledged`)
     this.#demand(
       ticket.stamp > (issued ?? noStamp),

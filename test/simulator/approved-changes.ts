@@ -1,6 +1,6 @@
 import { describeChanges } from '../../src/authoring/description/describe-changes.ts'
 import { FlagsError } from '../../src/base/errors.ts'
-import { below, randomHex, sample, unit } from '../../src/base/random.ts'
+import { randomFraction, randomHex, randomInteger, sample } from '../../src/base/random.ts'
 import { Permissions } from '../../src/catalog/audit-log/permissions.ts'
 import type { CatalogCore } from '../../src/catalog/catalog.ts'
 import type { ResourceChange } from '../../src/catalog/model/resource-change.ts'
@@ -118,7 +118,7 @@ export class ApprovedChanges {
     const { id, name, permissions } = person
     const request = { ...changeBy({ id, name, from: '' }), permissions, requestId, ack: { ack: 'none' } } as const
     const action = catalog.write(request, (options) =>
-      unit(random) < 0.5 ? this.#edit(catalog, options) : this.#decide(catalog, person, options),
+      randomFraction(random) < 0.5 ? this.#edit(catalog, options) : this.#decide(catalog, person, options),
     )
     action.catch((error: unknown) => {
       // The clock is wrong, the disk does not respond, or another person was faster.
@@ -136,10 +136,10 @@ export class ApprovedChanges {
     const [key = ''] = sample(random, keys, 1)
     const role = { attribute: 'role', op: 'eq', values: [`role-${randomHex(random, 4)}`] }
     const forRole = { environments: { production: { rules: [{ if: role, serve: on }] } } }
-    const [patch = {}] = unit(random) < 0.2 ? [forRole] : sample(random, patches, 1)
-    const kind = below(random, 10)
+    const [patch = {}] = randomFraction(random) < 0.2 ? [forRole] : sample(random, patches, 1)
+    const kind = randomInteger(random, 10)
     const held = catalog.flags.get(namespace, key)
-    const whole = { key, enabled: true, fallthrough: unit(random) < 0.5 ? on : off }
+    const whole = { key, enabled: true, fallthrough: randomFraction(random) < 0.5 ? on : off }
     try {
       if (kind === 0) await catalog.segments.patch(namespace, 'beta', { included: [randomHex(random, 1)] }, options)
       else if (kind === 1) await catalog.flags.remove(namespace, key, options)
@@ -161,7 +161,7 @@ export class ApprovedChanges {
     if (id === undefined) return
     const proposal = await approvalsOf(catalog).proposals.get(id)
     const { author } = proposal
-    const kind = below(random, 10)
+    const kind = randomInteger(random, 10)
     if (kind === 0) return approvalsOf(catalog).proposals.withdraw(id, options)
     const agrees = kind > 1
     const known = this.#agreed.get(id) ?? new Set<string>()

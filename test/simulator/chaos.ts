@@ -1,4 +1,4 @@
-import { below } from '../../src/base/random.ts'
+import { randomInteger } from '../../src/base/random.ts'
 import { lanProfile } from '../../src/replica/gossip/gossip-profile.ts'
 import { AcknowledgedWrites } from './acknowledged-writes.ts'
 import { type FaultName, Faults, faultNames } from './faults.ts'
@@ -52,7 +52,7 @@ export function runChaos({
     simulation.run(checkIntervalMs)
     acknowledgedWrites.checkDurable()
     const { running } = simulation
-    const node = running[below(simulation.random, running.length)]
+    const node = running[randomInteger(simulation.random, running.length)]
     if (node !== undefined) acknowledgedWrites.checkDigest(node)
   }
   writes.stop()

@@ -1,4 +1,4 @@
-import { below, randomHex } from '../../src/base/random.ts'
+import { randomHex, randomInteger } from '../../src/base/random.ts'
 import { parseCounterKey, type RunId } from '../../src/counters/counter-register.ts'
 import type { Cell } from '../../src/counters/evaluations/cells.ts'
 import { EvaluationCounter } from '../../src/counters/evaluations/evaluation-counter.ts'
@@ -107,8 +107,8 @@ export class CountedEvaluations extends AcknowledgedWrites {
     const { random } = this.#simulation
     const held = this.#counting.get(node)
     const counting = held?.life === node.life ? held : this.#begin(node)
-    const flag = `flag-${below(random, flagsMax)}`
-    counting.counter.add({ ...cell, flag }, 1 + below(random, 5))
+    const flag = `flag-${randomInteger(random, flagsMax)}`
+    counting.counter.add({ ...cell, flag }, 1 + randomInteger(random, 5))
   }
 
   #begin(node: SimNode): Counting {
@@ -121,7 +121,7 @@ export class CountedEvaluations extends AcknowledgedWrites {
         if (node.life !== counting.life || !node.isUp || this.#isStopped) return
         next(node.isPaused ? 1_000 : flush.run(node.now()))
       })
-    next(below(this.#simulation.random, 5_000))
+    next(randomInteger(this.#simulation.random, 5_000))
     return counting
   }
 

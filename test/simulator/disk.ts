@@ -1,6 +1,6 @@
 import { Packr } from 'msgpackr'
 import { murmur32Bytes } from '../../src/base/hashing/hash.ts'
-import { below, type Random, unit } from '../../src/base/random.ts'
+import { type Random, randomFraction, randomInteger } from '../../src/base/random.ts'
 import { type PackedRecord, packRecord, unpackRecord } from '../../src/crdt/delta.ts'
 import type { RegisterRecord } from '../../src/crdt/register.ts'
 import type { Stamp } from '../../src/crdt/stamp.ts'
@@ -57,7 +57,7 @@ export class SimDisk {
     this.counters.syncs++
     const entries = this.#unsynced
     this.#unsynced = []
-    if (this.faults.isFull || unit(random) < this.faults.syncErrorRate) {
+    if (this.faults.isFull || randomFraction(random) < this.faults.syncErrorRate) {
       this.counters.syncErrors++
       return false
     }
@@ -75,7 +75,7 @@ export class SimDisk {
   /** Simulates a power failure. Unsynced data survives up to a random byte. */
   crash(random: Random): void {
     const tail = join(this.#unsynced.map(({ bytes }) => bytes))
-    const kept = below(random, tail.length + 1)
+    const kept = randomInteger(random, tail.length + 1)
     this.counters.bytesLost += tail.length - kept
     if (kept > 0) this.counters.bytesTorn += kept
     this.#synced.push(tail.subarray(0, kept))

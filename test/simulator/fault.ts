@@ -1,4 +1,4 @@
-import { below, type Random, unit } from '../../src/base/random.ts'
+import { type Random, randomFraction, randomInteger } from '../../src/base/random.ts'
 import type { AcknowledgedWrites } from './acknowledged-writes.ts'
 import type { SimDisk } from './disk.ts'
 import type { SimNode } from './sim-node.ts'
@@ -21,10 +21,10 @@ export interface FaultWorld {
 export type Fault = (world: FaultWorld) => boolean
 
 export function between(random: Random, min: number, max: number): number {
-  return min + unit(random) * (max - min)
+  return min + randomFraction(random) * (max - min)
 }
 
 export function pickRunning({ simulation, random }: FaultWorld): SimNode | undefined {
   const running = simulation.running.filter((node) => !node.isPaused)
-  return running[below(random, running.length)]
+  return running[randomInteger(random, running.length)]
 }

@@ -1,4 +1,4 @@
-import { below } from '../../src/base/random.ts'
+import { randomInteger } from '../../src/base/random.ts'
 import type { AcknowledgedWrites } from './acknowledged-writes.ts'
 import { between, type Fault, type FaultWorld } from './fault.ts'
 import { machineFaults } from './machine-faults.ts'
@@ -68,7 +68,7 @@ export class Faults {
 
   #next(): void {
     this.#world.later(100, 1_500, () => {
-      const name = this.#names[below(this.#world.random, this.#names.length)] as FaultName
+      const name = this.#names[randomInteger(this.#world.random, this.#names.length)] as FaultName
       const fault: Fault = catalogue[name]
       if (fault(this.#world)) this.struck.set(name, (this.struck.get(name) ?? 0) + 1)
       this.#next()

@@ -1,4 +1,4 @@
-import { wallMsOf } from '../../src/base/register.ts'
+import { stampToWallMs } from '../../src/base/register.ts'
 import { leadMsMax, plausibleWallMsMin } from '../../src/crdt/hybrid-clock.ts'
 import { noStamp, type Stamp } from '../../src/crdt/stamp.ts'
 import type { SimNode } from './sim-node.ts'
@@ -64,5 +64,5 @@ function onDiskAfter(start = { issued: noStamp, wallMs: 0 }): readonly Issued[] 
 }
 
 function unlessAhead(stamp: Stamp, wallMs: number): Stamp {
-  return wallMs >= plausibleWallMsMin && wallMsOf(stamp) > wallMs + leadMsMax ? noStamp : stamp
+  return wallMs >= plausibleWallMsMin && stampToWallMs(stamp) > wallMs + leadMsMax ? noStamp : stamp
 }

@@ -1,5 +1,5 @@
 import { FlagsError } from '../../src/base/errors.ts'
-import { below } from '../../src/base/random.ts'
+import { randomInteger } from '../../src/base/random.ts'
 import { SimDisk } from './disk.ts'
 import { between, type Fault, type FaultWorld, pickRunning } from './fault.ts'
 import type { SimNode } from './sim-node.ts'
@@ -96,7 +96,7 @@ const restoredBackup: Fault = (world) => {
 /** Starts a machine with a copy of another one's disk, including its stamps and its replica id. */
 const clonedDisk: Fault = (world) =>
   crashOne(world, (node) => {
-    const original = world.simulation.nodes[below(world.random, world.simulation.nodes.length)]
+    const original = world.simulation.nodes[randomInteger(world.random, world.simulation.nodes.length)]
     if (original === undefined || original === node) return false
     world.acknowledgedWrites.beforeDiskLoss(node)
     node.disk = original.disk.snapshot()

@@ -1,4 +1,4 @@
-import { below } from '../../src/base/random.ts'
+import { randomInteger } from '../../src/base/random.ts'
 import { type Fault, pickRunning } from './fault.ts'
 
 /** Maximum number of simulated members that never answer. */
@@ -9,7 +9,10 @@ const ghostMembers: Fault = (world) => {
   const node = pickRunning(world)
   if (node === undefined) return false
   const life = node.life
-  const ghosts = Array.from({ length: 1 + below(world.random, ghostsMax) }, (_, i) => `10.66.${i >> 8}.${i & 255}:7946`)
+  const ghosts = Array.from(
+    { length: 1 + randomInteger(world.random, ghostsMax) },
+    (_, i) => `10.66.${i >> 8}.${i & 255}:7946`,
+  )
   const notify = (type: 'up' | 'down') => {
     for (const address of ghosts) node.running.onMember(node.now(), { type, address, id: address })
   }

@@ -1,4 +1,4 @@
-import { type Random, sample, unit } from '../../src/base/random.ts'
+import { type Random, randomFraction, sample } from '../../src/base/random.ts'
 import type { EventQueue } from './event-queue.ts'
 import type { SimNetwork } from './network.ts'
 import type { SimNode } from './sim-node.ts'
@@ -78,7 +78,7 @@ export class SimMembership {
   #tellLater(observer: SimNode, subject: SimNode): void {
     const life = observer.life
     const { min, max } = this.#reaches(observer, subject) ? upDelayMs : downDelayMs
-    this.#queue.after(min + unit(this.#random) * (max - min), () => {
+    this.#queue.after(min + randomFraction(this.#random) * (max - min), () => {
       if (observer.life === life && observer.isUp) this.#learn(observer, subject)
     })
   }

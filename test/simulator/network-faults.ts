@@ -1,4 +1,4 @@
-import { below, sample } from '../../src/base/random.ts'
+import { randomInteger, sample } from '../../src/base/random.ts'
 import { between, type Fault, type FaultWorld, pickRunning } from './fault.ts'
 import type { NetworkFaults } from './network.ts'
 import type { SimNode } from './sim-node.ts'
@@ -40,7 +40,7 @@ function cutForAWhile(world: FaultWorld, cut: readonly Link[]): boolean {
 /** Separates the nodes into two sides. */
 const partition: Fault = (world) => {
   const nodes = shuffled(world)
-  const size = 1 + below(world.random, Math.max(1, nodes.length - 1))
+  const size = 1 + randomInteger(world.random, Math.max(1, nodes.length - 1))
   const [left, right] = [nodes.slice(0, size), nodes.slice(size)]
   return cutForAWhile(world, [...links(left, right), ...links(right, left)])
 }
@@ -48,7 +48,7 @@ const partition: Fault = (world) => {
 /** Cuts one direction: some nodes can send to the others, but receive nothing from them. */
 const oneWayCut: Fault = (world) => {
   const nodes = shuffled(world)
-  const size = 1 + below(world.random, Math.max(1, nodes.length - 1))
+  const size = 1 + randomInteger(world.random, Math.max(1, nodes.length - 1))
   return cutForAWhile(world, links(nodes.slice(0, size), nodes.slice(size)))
 }
 
@@ -56,7 +56,7 @@ const oneWayCut: Fault = (world) => {
 const cutFromSome: Fault = (world) => {
   const [one, ...others] = shuffled(world)
   if (one === undefined) return false
-  const some = others.slice(0, 1 + below(world.random, Math.max(1, others.length)))
+  const some = others.slice(0, 1 + randomInteger(world.random, Math.max(1, others.length)))
   return cutForAWhile(world, [...links([one], some), ...links(some, [one])])
 }
 

@@ -1,5 +1,5 @@
 import { bulkFrameBytesMax, packetBytesMax } from '../../src/base/limits.ts'
-import { type Random, unit } from '../../src/base/random.ts'
+import { type Random, randomFraction } from '../../src/base/random.ts'
 import type { Address } from '../../src/replica/ports.ts'
 import type { EventQueue } from './event-queue.ts'
 
@@ -166,8 +166,8 @@ export class SimNetwork {
     const copy = this.#versioned(from, to, packet)
     if (this.#happens(this.faults.corruptRate)) {
       this.counters.corrupted++
-      const at = Math.floor(unit(this.#random) * copy.length)
-      copy[at] = (copy[at] as number) ^ (1 << Math.floor(unit(this.#random) * 8))
+      const at = Math.floor(randomFraction(this.#random) * copy.length)
+      copy[at] = (copy[at] as number) ^ (1 << Math.floor(randomFraction(this.#random) * 8))
     }
     this.#queue.after(this.#delayMs(from, to), () => this.#receivers.get(to)?.onPacket(from, copy))
   }
@@ -184,14 +184,14 @@ export class SimNetwork {
   }
 
   #delayMs(from: Address, to: Address): number {
-    const usualMs = this.#hopMs(from, to) * (1 + this.faults.jitter * (2 * unit(this.#random) - 1))
+    const usualMs = this.#hopMs(from, to) * (1 + this.faults.jitter * (2 * randomFraction(this.#random) - 1))
     if (!this.#happens(this.faults.delayRate)) return usualMs
     this.counters.delayed++
-    return usualMs + unit(this.#random) * this.faults.delayMsMax
+    return usualMs + randomFraction(this.#random) * this.faults.delayMsMax
   }
 
   #happens(rate: number): boolean {
-    return rate > 0 && unit(this.#random) < rate
+    return rate > 0 && randomFraction(this.#random) < rate
   }
 }
 

@@ -1,7 +1,7 @@
 import { pino } from 'pino'
 import { sumPercentage } from '../../src/authoring/releases/plan.ts'
 import { FlagsError } from '../../src/base/errors.ts'
-import { below, sample } from '../../src/base/random.ts'
+import { randomInteger, sample } from '../../src/base/random.ts'
 import type { CatalogCore } from '../../src/catalog/catalog.ts'
 import { writeFormat } from '../../src/catalog/writes/write-format.ts'
 import type { RegisterRecord } from '../../src/crdt/register.ts'
@@ -82,10 +82,11 @@ export class Releases {
         for (const flag of this.#catalogs.of(node).ruleset.flags('default')) {
           const step = this.#checkStep(flag)
           // Some releases wait for their interval, and others for their users.
-          if (below(random, 5 + 10 * keys.indexOf(flag.key)) === 0 && this.#visit(node, flag)) step.users++
+          if (randomInteger(random, 5 + 10 * keys.indexOf(flag.key)) === 0 && this.#visit(node, flag)) step.users++
         }
         if (atMs % 1_000 === 0) await this.#features.get(node)?.checkRollouts()
-        if (hasPeople && below(random, 600) === 0) void this.intervene(node, sample(random, keys.slice(1), 1)[0] ?? '')
+        if (hasPeople && randomInteger(random, 600) === 0)
+          void this.intervene(node, sample(random, keys.slice(1), 1)[0] ?? '')
       }
       await advance(this.#simulation, tickMs)
     }

@@ -1,7 +1,7 @@
 // @module-tag heavy
 import { expect, test } from 'vitest'
 import { FlagsError } from '../../src/base/errors.ts'
-import { below } from '../../src/base/random.ts'
+import { randomInteger } from '../../src/base/random.ts'
 import { between } from './fault.ts'
 import { SimClock } from './sim-clock.ts'
 import type { SimNode } from './sim-node.ts'
@@ -40,7 +40,7 @@ class Restarts {
   write(): void {
     const { random, running, queue } = this.simulation
     try {
-      put(running[below(random, running.length)] as SimNode, 'flag', String(queue.nowMs))
+      put(running[randomInteger(random, running.length)] as SimNode, 'flag', String(queue.nowMs))
     } catch (error) {
       // A node rejects writes while its clock is wrong.
       if (!(error instanceof FlagsError)) throw error
@@ -58,7 +58,7 @@ test.each(seeds)('$nodes nodes that restart behind continue from their last chan
     restarts.write()
     const livedMs = new Map(running.map((node) => [node, node.disk.load().notes.wallMs]))
     for (const node of all) {
-      if (below(random, 2) === 0) continue
+      if (randomInteger(random, 2) === 0) continue
       restarts.restart(node, -between(random, 0, 23 * hourMs))
       expect(node.now().wallMs).toBeGreaterThanOrEqual((livedMs.get(node) ?? 0) - inexactMs)
       restarts.simulation.run(between(random, 0, 5_000))
@@ -74,7 +74,7 @@ test.each(seeds)('a clock that is ahead misleads no other node that restarts, se
   for (let round = 0; round < 20; round++) {
     if (round % 5 === 0) restarts.restart(wrong, between(random, hourMs, 23 * hourMs))
     restarts.write()
-    for (const node of others) if (below(random, 2) === 0) restarts.restart(node, 0)
+    for (const node of others) if (randomInteger(random, 2) === 0) restarts.restart(node, 0)
     for (const node of others) expect(Math.abs(node.now().wallMs - restarts.wallMs)).toBeLessThan(inexactMs)
   }
 })

@@ -1,5 +1,5 @@
 import { FlagsError } from '../../src/base/errors.ts'
-import { below, sample } from '../../src/base/random.ts'
+import { randomInteger, sample } from '../../src/base/random.ts'
 import { withoutProvenance } from '../../src/catalog/model/resource-change.ts'
 import { createSegmentModel, registersOf } from '../../src/catalog/model/resource-model.ts'
 import { identifyUnchangedParts, joinParts } from '../../src/catalog/model/segment-parts.ts'
@@ -58,7 +58,7 @@ export class SegmentVersions {
   }
 
   #next(): void {
-    this.#simulation.queue.after(20 + below(this.#simulation.random, 500), () => {
+    this.#simulation.queue.after(20 + randomInteger(this.#simulation.random, 500), () => {
       if (this.#isStopped) return
       const { random, running } = this.#simulation
       // Two nodes write at the same time, so most of these writes are concurrent.
@@ -69,7 +69,7 @@ export class SegmentVersions {
 
   #write(node: SimNode): void {
     const { random } = this.#simulation
-    const included = sample(random, ['a', 'b', 'c', 'd'], below(random, 5))
+    const included = sample(random, ['a', 'b', 'c', 'd'], randomInteger(random, 5))
     const { ruleset } = this.#views.of(node)
     if (!ruleset.segment(namespace, long)) {
       const any = parts.map((segment) => ({ segment }))

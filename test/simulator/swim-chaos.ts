@@ -1,4 +1,4 @@
-import { below, sample } from '../../src/base/random.ts'
+import { randomInteger, sample } from '../../src/base/random.ts'
 import { between } from './fault.ts'
 import { type SwimMachine, SwimSimulation } from './swim-simulation.ts'
 
@@ -12,12 +12,12 @@ export interface SwimChaosReport {
 type SwimFault = (simulation: SwimSimulation, gone: Set<SwimMachine>) => boolean
 
 function pickRunning({ random, running }: SwimSimulation): SwimMachine | undefined {
-  return running.length > 1 ? running[below(random, running.length)] : undefined
+  return running.length > 1 ? running[randomInteger(random, running.length)] : undefined
 }
 
 function halves({ random, machines }: SwimSimulation): [SwimMachine[], SwimMachine[]] {
   const shuffled = sample(random, machines, machines.length)
-  const size = 1 + below(random, Math.max(1, machines.length - 1))
+  const size = 1 + randomInteger(random, Math.max(1, machines.length - 1))
   return [shuffled.slice(0, size), shuffled.slice(size)]
 }
 
@@ -91,7 +91,7 @@ export function runSwimChaos(seed: number, nodes: number, durationMs: number): S
   const struck = new Map<string, number>()
   while (queue.nowMs < durationMs) {
     simulation.run(between(random, 100, 4_000))
-    const name = swimFaultNames[below(random, swimFaultNames.length)] as string
+    const name = swimFaultNames[randomInteger(random, swimFaultNames.length)] as string
     if (faults[name]?.(simulation, gone)) struck.set(name, (struck.get(name) ?? 0) + 1)
   }
   network.mendAll()

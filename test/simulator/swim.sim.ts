@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { percentile } from '../../bench/support/report.ts'
-import { below } from '../../src/base/random.ts'
+import { randomInteger } from '../../src/base/random.ts'
 import { runSwimChaos } from './swim-chaos.ts'
 import { SwimSimulation } from './swim-simulation.ts'
 
@@ -42,8 +42,8 @@ test('a crash is noticed by all of ten members at p50 within 7 s', () => {
   const tookMs = Array.from({ length: 200 }, (_, i) => {
     const simulation = joined(i, 10)
     // A random moment relative to the probe rounds.
-    simulation.run(below(simulation.random, 5_000))
-    const victim = simulation.machines[below(simulation.random, 10)]
+    simulation.run(randomInteger(simulation.random, 5_000))
+    const victim = simulation.machines[randomInteger(simulation.random, 10)]
     if (victim !== undefined) simulation.crash(victim)
     return simulation.runUntil('all noticed', () => simulation.isAgreed())
   })

@@ -1,5 +1,5 @@
 import { FlagsError } from '../../src/base/errors.ts'
-import { below, sample, unit } from '../../src/base/random.ts'
+import { randomFraction, randomInteger, sample } from '../../src/base/random.ts'
 import type { RegisterChange } from '../../src/base/register.ts'
 import type { CatalogCore } from '../../src/catalog/catalog.ts'
 import { withoutProvenance } from '../../src/catalog/model/resource-change.ts'
@@ -86,9 +86,9 @@ export class SwitchOffs {
   /** Lets two people change one flag at two nodes. `progress`, from 0 to 1, selects the flags. */
   act(progress: number): void {
     const { random, running } = this.#simulation
-    const first = `f${(Math.floor(progress * flagCount) + below(random, changedAtOnce)) % flagCount}`
+    const first = `f${(Math.floor(progress * flagCount) + randomInteger(random, changedAtOnce)) % flagCount}`
     for (const node of sample(random, running, 2)) {
-      const key = unit(random) < 0.3 && this.#catalogs.of(node).flags.get(namespace, `${first}-renamed`)
+      const key = randomFraction(random) < 0.3 && this.#catalogs.of(node).flags.get(namespace, `${first}-renamed`)
       this.#change(node, key ? key.key : first)
     }
   }
@@ -141,7 +141,7 @@ export class SwitchOffs {
     const isOnIn = (name: string) => catalog.ruleset.find(namespace, name, key)?.isOn(0) === true
     const patch = (enabled: boolean) => (options: WriteOptions) =>
       catalog.flags.patch(namespace, key, patchOf(environment, enabled), options)
-    const choice = below(random, 20)
+    const choice = randomInteger(random, 20)
     if (!flag) run('import', environments, (options) => catalog.flags.create(namespace, fileOf(key), options))
     else if (choice < 6) {
       const hold = choice < 2 && !isEarlier
@@ -157,7 +157,7 @@ export class SwitchOffs {
         catalog.importDocument({ flags: [fileOf(key)] }, 'merge', namespace, options),
       )
     else if (choice < 17) {
-      const body = { ...withoutProvenance(flag), description: `edition ${below(random, 1_000)}` }
+      const body = { ...withoutProvenance(flag), description: `edition ${randomInteger(random, 1_000)}` }
       run('on', environments.filter(isOnIn), (options) => catalog.flags.put(namespace, key, body, options))
     } else if (choice < 19) run('other', [], (options) => catalog.flags.remove(namespace, key, options))
     else if (!isEarlier && key === flagOf(key)) {

@@ -1,6 +1,6 @@
 import { FlagsError } from '../../src/base/errors.ts'
 import { peerWaitMs, turnWaitMs } from '../../src/base/limits.ts'
-import { below, sample } from '../../src/base/random.ts'
+import { randomInteger, sample } from '../../src/base/random.ts'
 import type { ReplicaEvent } from '../../src/replica/ports.ts'
 import { AcknowledgedWrites } from './acknowledged-writes.ts'
 import { type FaultName, Faults } from './faults.ts'
@@ -45,7 +45,7 @@ export class Increments {
     const { random } = this.#simulation
     for (let atMs = 0; atMs < durationMs || this.#open.size > 0; atMs += stepMs) {
       if (atMs < durationMs)
-        for (const node of sample(random, this.#simulation.running, below(random, 3))) this.#request(node)
+        for (const node of sample(random, this.#simulation.running, randomInteger(random, 3))) this.#request(node)
       this.#simulation.run(stepMs)
       for (const [node, increment] of this.#open) {
         if (node.life !== increment.life) this.#open.delete(node)

@@ -1,4 +1,4 @@
-import { below } from '../../src/base/random.ts'
+import { randomInteger } from '../../src/base/random.ts'
 import { CountedEvaluations, usageOf } from './counted-evaluations.ts'
 import { type FaultName, Faults } from './faults.ts'
 import { Simulation } from './simulation.ts'
@@ -22,7 +22,7 @@ export function runUsageChaos(seed: number, nodes: number, durationMs: number): 
   const faults = new Faults(simulation, counted)
   for (let elapsedMs = 0; elapsedMs < durationMs; elapsedMs += 1_000) {
     simulation.run(1_000)
-    const node = simulation.running[below(simulation.random, simulation.running.length)]
+    const node = simulation.running[randomInteger(simulation.random, simulation.running.length)]
     if (node !== undefined) counted.checkGrowth(node)
   }
   faults.stop()

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { below, randomHex } from '../../src/base/random.ts'
+import { randomHex, randomInteger } from '../../src/base/random.ts'
 import { EvaluationCounter } from '../../src/counters/evaluations/evaluation-counter.ts'
 import { Flush } from '../../src/counters/flush.ts'
 import type { SimNode } from './sim-node.ts'
@@ -17,7 +17,7 @@ function startCounting(simulation: Simulation): void {
     const counter = new EvaluationCounter(newRun, node.now().wallMs, () => nodes)
     counter.feedFrom(function* (_, take) {
       for (let i = 0; i < flags; i++)
-        yield take({ ...cell, flag: `some-flag-of-a-team-${i}` }, 1 + below(simulation.random, 200))
+        yield take({ ...cell, flag: `some-flag-of-a-team-${i}` }, 1 + randomInteger(simulation.random, 200))
     })
     const flush = new Flush({ collection: usageOf(node), bytesPerSecond: budget, newRun })
     flush.add(counter)
@@ -25,7 +25,7 @@ function startCounting(simulation: Simulation): void {
       simulation.queue.after(afterMs, () => {
         next(flush.run(node.now()))
       })
-    next(below(simulation.random, minuteMs))
+    next(randomInteger(simulation.random, minuteMs))
   }
 }
 

@@ -1,4 +1,4 @@
-import { type Random, unit } from '../../src/base/random.ts'
+import { type Random, randomFraction } from '../../src/base/random.ts'
 import type { EventQueue } from './event-queue.ts'
 
 type Callback = (...args: unknown[]) => void
@@ -27,7 +27,7 @@ export function inVirtualTime<T>(
   const mathRandom = Math.random
   Object.assign(globalThis, virtualTimers(after))
   performance.now = () => queue.nowMs
-  Math.random = () => unit(random)
+  Math.random = () => randomFraction(random)
   try {
     return run()
   } finally {

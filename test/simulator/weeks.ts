@@ -1,4 +1,4 @@
-import { below, sample } from '../../src/base/random.ts'
+import { randomInteger, sample } from '../../src/base/random.ts'
 import { AcknowledgedWrites } from './acknowledged-writes.ts'
 import type { SimDisk } from './disk.ts'
 import { between } from './fault.ts'
@@ -34,7 +34,7 @@ export function runWeeks(seed: number, nodes: number, rounds: number): WeeksRepo
   simulation.run(2_000)
   for (let round = 0; round < rounds; round++) {
     writeForAWhile(simulation, acknowledgedWrites)
-    for (const node of sample(simulation.random, simulation.nodes, below(simulation.random, nodes))) {
+    for (const node of sample(simulation.random, simulation.nodes, randomInteger(simulation.random, nodes))) {
       if (node.isUp && simulation.running.length > 1) {
         acknowledgedWrites.onCrash(node)
         simulation.crash(node)
@@ -47,7 +47,7 @@ export function runWeeks(seed: number, nodes: number, rounds: number): WeeksRepo
     backups.take(days)
     backups.restoreSome(days)
     simulation.run(10_000)
-    const passing = below(simulation.random, 25)
+    const passing = randomInteger(simulation.random, 25)
     days += passing
     simulation.skip(passing * dayMs)
   }
@@ -62,12 +62,16 @@ export function runWeeks(seed: number, nodes: number, rounds: number): WeeksRepo
 function writeForAWhile(simulation: Simulation, acknowledgedWrites: AcknowledgedWrites): void {
   const workload = new Workload(simulation, acknowledgedWrites, { ...usualWorkload, keys: 30, deleteRate: 0.4 })
   simulation.run(between(simulation.random, 1_000, 4_000))
-  const island = sample(simulation.random, simulation.running, below(simulation.random, simulation.running.length))
+  const island = sample(
+    simulation.random,
+    simulation.running,
+    randomInteger(simulation.random, simulation.running.length),
+  )
   const others = simulation.running.filter((node) => !island.includes(node))
   simulation.partition(island, others)
   simulation.run(between(simulation.random, 1_000, 12_000))
   workload.stop()
-  if (below(simulation.random, 2) === 0) simulation.heal()
+  if (randomInteger(simulation.random, 2) === 0) simulation.heal()
   simulation.run(between(simulation.random, 0, 3_000))
   simulation.heal()
 }
@@ -94,7 +98,7 @@ class Backups {
     const { random } = this.#simulation
     const old = this.#taken.filter((backup) => day - backup.day >= 7)
     const [backup] = sample(random, old, 1)
-    if (backup === undefined || below(random, 3) > 0) return
+    if (backup === undefined || randomInteger(random, 3) > 0) return
     const { node, disk } = backup
     if (node.isUp) {
       this.#acknowledgedWrites.onCrash(node)

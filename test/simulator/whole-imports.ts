@@ -1,5 +1,5 @@
 import { FlagsError } from '../../src/base/errors.ts'
-import { below, sample, unit } from '../../src/base/random.ts'
+import { randomFraction, randomInteger, sample } from '../../src/base/random.ts'
 import type { Ruleset } from '../../src/evaluation/ruleset/ruleset.ts'
 import { type FlagChange, NodeViews } from './node-views.ts'
 import type { SimNode } from './sim-node.ts'
@@ -40,11 +40,11 @@ export class WholeImports {
   }
 
   #next(): void {
-    this.#simulation.queue.after(100 + below(this.#simulation.random, 1_000), () => {
+    this.#simulation.queue.after(100 + randomInteger(this.#simulation.random, 1_000), () => {
       if (this.#isStopped) return
       const { random, running } = this.#simulation
       const [node] = sample(random, running, 1)
-      const size = unit(random) < largeRate ? sizes[2] : sizes[below(random, 2)]
+      const size = randomFraction(random) < largeRate ? sizes[2] : sizes[randomInteger(random, 2)]
       // Covers what a restarted node has found on its disk.
       for (const one of running) this.#check(one, sizes)
       if (node && !node.isPaused && this.#partial.get(node) !== node.life) this.#write(node, size as number)
@@ -56,7 +56,7 @@ export class WholeImports {
   #write(node: SimNode, size: number): void {
     const { ruleset } = this.#views.of(node)
     const keys = keysOf(size)
-    const isDeletion = below(this.#simulation.random, 4) === 0
+    const isDeletion = randomInteger(this.#simulation.random, 4) === 0
     if (isDeletion && !keys.every((key) => ruleset.flag(namespace, key))) return
     try {
       if (isDeletion) this.#views.remove(node, keys)

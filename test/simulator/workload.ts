@@ -1,5 +1,5 @@
 import { FlagsError } from '../../src/base/errors.ts'
-import { below, type Random, unit } from '../../src/base/random.ts'
+import { type Random, randomFraction, randomInteger } from '../../src/base/random.ts'
 import type { RegisterChange } from '../../src/base/register.ts'
 import type { AcknowledgedWrites } from './acknowledged-writes.ts'
 import type { SimNode } from './sim-node.ts'
@@ -55,9 +55,9 @@ export class Workload {
 
   #next(): void {
     const meanMs = 1_000 / this.#options.writesPerSecond
-    this.#simulation.queue.after(-Math.log(1 - unit(this.#random)) * meanMs, () => {
+    this.#simulation.queue.after(-Math.log(1 - randomFraction(this.#random)) * meanMs, () => {
       if (this.#isStopped) return
-      const isBurst = unit(this.#random) < this.#options.burstRate
+      const isBurst = randomFraction(this.#random) < this.#options.burstRate
       for (let i = 0; i < (isBurst ? 100 : 1); i++) this.#write()
       this.#next()
     })
@@ -65,11 +65,11 @@ export class Workload {
 
   #write(): void {
     const running = this.#simulation.running.filter((node) => !node.isPaused)
-    const node = running[below(this.#random, running.length)]
+    const node = running[randomInteger(this.#random, running.length)]
     if (node === undefined) return
     try {
-      const isDeletion = unit(this.#random) < this.#options.deleteRate
-      this.#acknowledgedWrites.write(node, this.#changes(isDeletion), unit(this.#random) < 0.1)
+      const isDeletion = randomFraction(this.#random) < this.#options.deleteRate
+      this.#acknowledgedWrites.write(node, this.#changes(isDeletion), randomFraction(this.#random) < 0.1)
       this.counters[isDeletion ? 'deleted' : 'written']++
     } catch (error) {
       // The clock is wrong or the disk does not respond. The writer gets an error, and nothing is stored.
@@ -79,11 +79,11 @@ export class Workload {
   }
 
   #changes(isDeletion: boolean): RegisterChange[] {
-    const isHot = unit(this.#random) < 0.1
-    const flag = below(this.#random, isHot ? 3 : this.#options.keys)
-    const length = unit(this.#random) < 0.02 ? 5_000 : below(this.#random, 200)
+    const isHot = randomFraction(this.#random) < 0.1
+    const flag = randomInteger(this.#random, isHot ? 3 : this.#options.keys)
+    const length = randomFraction(this.#random) < 0.02 ? 5_000 : randomInteger(this.#random, 200)
     const value = isDeletion ? null : bytes(`${this.#random.uint32()}`.padEnd(length, 'x'))
-    const both = unit(this.#random) < 0.5 || isDeletion
+    const both = randomFraction(this.#random) < 0.5 || isDeletion
     return (both ? ['definition', 'switch'] : ['switch']).map((kind) => ({ key: `flag-${flag}|${kind}`, value }))
   }
 }

@@ -1,5 +1,5 @@
 import { allNamespaces } from '../../base/register-keys.ts'
-import { firstNames } from '../../base/text/list-text.ts'
+import { abbreviateList } from '../../base/text/list-text.ts'
 import { defaultEnvironment } from '../../evaluation/model/effective-settings.ts'
 import type { FlagDefinition } from '../../evaluation/model/model.ts'
 import { parseOverrideKey, toSharedKey } from '../../evaluation/model/override-keys.ts'
@@ -60,7 +60,7 @@ export function proposalVerb(entry: LoggedChange): string {
 /** Names the flags and segments that a proposal changes: `pay and 2 more`. Undefined if the entry lacks them. */
 export function describeProposedKeys({ before, after }: LoggedChange): string | undefined {
   const { changes = [] } = (after ?? before ?? {}) as LoggedProposal
-  return firstNames(listChangedKeys(changes), 1) || undefined
+  return abbreviateList(listChangedKeys(changes), 1) || undefined
 }
 
 /** Overridden segments come first, because promoting one also repoints every flag that uses it. */

@@ -1,5 +1,5 @@
 import type { InputIssue } from '../../base/errors.ts'
-import { firstNames } from '../../base/text/list-text.ts'
+import { abbreviateList } from '../../base/text/list-text.ts'
 import { splitEnvironmentPath, splitResourcePath } from './part-labels.ts'
 import { capitalize, isSentence } from './words.ts'
 
@@ -45,7 +45,7 @@ export function formatWarnings(warnings: readonly InputIssue[]): readonly string
   return [...Map.groupBy(warnings, ({ message }) => message)].map(([message, found]) => {
     const [path = '', ...others] = new Set(found.map(({ path }) => path))
     const places = isSentence(message) ? [] : others.map(locateWarning)
-    const also = places.length > 0 ? ` The same applies to ${firstNames(places, placesNamed)}.` : ''
+    const also = places.length > 0 ? ` The same applies to ${abbreviateList(places, placesNamed)}.` : ''
     return formatWarning({ path, message }) + also
   })
 }

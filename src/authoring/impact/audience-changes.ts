@@ -1,4 +1,4 @@
-import { firstNames } from '../../base/text/list-text.ts'
+import { abbreviateList } from '../../base/text/list-text.ts'
 import type { Evaluation } from '../../evaluation/model/model.ts'
 import { sameJson } from '../../evaluation/model/values/same-json.ts'
 import { listChangedFields } from '../description/changed-fields.ts'
@@ -65,5 +65,5 @@ function compareValues(before: Evaluation, after: Evaluation): string | undefine
   const fields = listChangedFields(before.value, after.value).map(
     (field) => `${field.path && `${field.path.replace(/^\./, '')}: `}${show(field.before)} → ${show(field.after)}`,
   )
-  return firstNames(fields, fieldsMax)
+  return abbreviateList(fields, fieldsMax)
 }

@@ -1,6 +1,6 @@
 import { impactPeriodsMax } from '../../base/limits.ts'
 import type { Steps } from '../../base/pauses/steps.ts'
-import { firstNames } from '../../base/text/list-text.ts'
+import { abbreviateList } from '../../base/text/list-text.ts'
 import type { CompiledFlag } from '../../evaluation/compile/compiled-flag.ts'
 import { formatInstant } from '../../evaluation/compile/time/instant.ts'
 import type { Condition } from '../../evaluation/model/model.ts'
@@ -99,7 +99,7 @@ class FlagComparison {
       const found = yield* evaluateExamples(this.#flags, dimensions, atMs, budget)
       examples = examples.concat(found.examples)
       if (found.isComplete) continue
-      const names = firstNames(
+      const names = abbreviateList(
         dimensions.map(({ name }) => formatName(name)),
         5,
       )

@@ -1,4 +1,4 @@
-import { firstNames } from '../../base/text/list-text.ts'
+import { abbreviateList } from '../../base/text/list-text.ts'
 import type { TimeText } from '../description/definition-text.ts'
 import { formatName } from '../description/value-text.ts'
 import { capitalize, joinWithAnd, pluralize } from '../description/words.ts'
@@ -33,7 +33,7 @@ export function describeImpact(impact: Impact, time: TimeText, sectionsMax = 30)
       `${listNames(flags)} ${flags.length > 1 ? 'are' : 'is'} off in ${listNames(environments)}`,
   )
   const hidden = new Set(sections.slice(sectionsMax).flatMap(({ flags }) => flags)).size + (unlistedFlags ?? 0)
-  const reason = off.length > 0 ? `: ${firstNames(off, namesMax)}` : ''
+  const reason = off.length > 0 ? `: ${abbreviateList(off, namesMax)}` : ''
   const sentences = [
     complete && entries.length === 0
       ? `Nobody is affected, now or later${reason}.`
@@ -96,7 +96,7 @@ function group<Item>(items: readonly Item[], identify: (item: Item) => unknown):
 }
 
 function listNames(names: readonly string[]): string {
-  return names.length > namesMax ? firstNames(names, namesMax - 1) : joinWithAnd(names)
+  return names.length > namesMax ? abbreviateList(names, namesMax - 1) : joinWithAnd(names)
 }
 
 function describeEntries(entries: readonly (ImpactChange | ImpactNote)[], time: TimeText): ImpactSection['lines'] {

@@ -17,10 +17,10 @@ const digits = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_
 export function fingerprint(value: unknown): string {
   const state = { high: 1, low: 2 }
   addValue(state, value)
-  return textOf(finish(state.high)) + textOf(finish(state.low))
+  return formatHash(finish(state.high)) + formatHash(finish(state.low))
 }
 
-function textOf(hash: number): string {
+function formatHash(hash: number): string {
   const digit = (place: number) => digits.charCodeAt((hash >>> (6 * place)) & 63)
   return String.fromCharCode(digit(0), digit(1), digit(2), digit(3), digit(4), digit(5))
 }

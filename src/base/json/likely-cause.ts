@@ -2,7 +2,7 @@
  * Diagnoses copy-and-paste errors, for which parsers report the wrong position or only a symptom. The message ends with
  * what to do next.
  */
-export function likelyCause(text: string): string | undefined {
+export function findLikelyCause(text: string): string | undefined {
   if (/^\s*```/.test(text)) return 'it begins with ```, a Markdown code fence. Remove the lines with ```'
   if (/^\s*\{\\rtf/.test(text)) return 'it is RTF. Save it as plain text'
   if (/^\s*\/[/*]/.test(text)) return 'it begins with a JavaScript-style comment. Remove the comment'
@@ -16,10 +16,10 @@ export function likelyCause(text: string): string | undefined {
 /** Characters of the largest text that is searched for causes. */
 const searchedMax = 1_000_000
 
-/** Like `likelyCause`, but also detects syntax from JavaScript, JSON with comments and word processors. */
-export function likelyJsonCause(text: string): string | undefined {
+/** Like `findLikelyCause`, but also detects syntax from JavaScript, JSON with comments and word processors. */
+export function findLikelyJsonCause(text: string): string | undefined {
   if (text.length > searchedMax) return undefined
-  const cause = likelyCause(text)
+  const cause = findLikelyCause(text)
   if (cause !== undefined) return cause
   // The closing quote is optional, so that the time is linear.
   const withoutTexts = text.replaceAll(/"(?:[^"\\\r\n]|\\.)*"?/g, '""')

@@ -6,7 +6,7 @@ export type DecodedText = { readonly text: string } | { readonly fault: string }
  * replaced characters would change the meaning of rules.
  */
 export function decodeText(bytes: Uint8Array): DecodedText {
-  const encoding = encodingOf(bytes)
+  const encoding = detectEncoding(bytes)
   if (encoding === 'UTF-32') return { fault: 'is UTF-32, not UTF-8' }
   try {
     return { text: new TextDecoder(encoding, { fatal: true }).decode(bytes) }
@@ -17,7 +17,7 @@ export function decodeText(bytes: Uint8Array): DecodedText {
 }
 
 /** Detects the encoding by the mark, or by the zeros around the first character, which is ASCII in JSON and YAML. */
-function encodingOf([a, b, c, d]: Uint8Array): 'UTF-8' | 'UTF-16LE' | 'UTF-16BE' | 'UTF-32' {
+function detectEncoding([a, b, c, d]: Uint8Array): 'UTF-8' | 'UTF-16LE' | 'UTF-16BE' | 'UTF-32' {
   if ((a === 0 && b === 0) || (c === 0 && d === 0)) return 'UTF-32'
   if (a === 0 || (a === 0xfe && b === 0xff)) return 'UTF-16BE'
   return b === 0 || (a === 0xff && b === 0xfe) ? 'UTF-16LE' : 'UTF-8'

@@ -79,7 +79,7 @@ function needsQuotes(text: string): boolean {
 }
 
 /** Returns the first names of a list, with the number of the others: `a, b and 3 more`. */
-export function firstNames(names: readonly string[], max: number): string {
+export function abbreviateList(names: readonly string[], max: number): string {
   const more = names.length - max
   return `${names.slice(0, max).join(', ')}${more > 0 ? ` and ${more} more` : ''}`
 }

@@ -16,7 +16,7 @@ const wide =
   /\p{Emoji_Presentation}|\ufe0f|[\u1100-\u115f\u2e80-\u303e\u3041-\ua4cf\uac00-\ud7a3\uf900-\ufaff\ufe30-\ufe6f\uff01-\uff60\uffe0-\uffe6]|[\u{20000}-\u{3fffd}]/u
 
 /** Returns a string's width in terminal columns. */
-export function columnsOf(text: string): number {
+export function measureWidth(text: string): number {
   if (/^[\x20-\x7e]*$/.test(text)) return text.length
   return [...characters.segment(text)].reduce((sum, { segment }) => sum + (wide.test(segment) ? 2 : 1), 0)
 }

@@ -1,3 +1,3 @@
-export function shellWord(word: string): string {
+export function quoteForShell(word: string): string {
   return /^[\w./:=%-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`
 }

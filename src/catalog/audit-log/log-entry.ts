@@ -1,6 +1,6 @@
 import { parseJson } from '../../base/json/parse-json.ts'
 import { registerValueBytesMax } from '../../base/limits.ts'
-import { recentDeletionMs, wallMsOf } from '../../base/register.ts'
+import { recentDeletionMs, stampToWallMs } from '../../base/register.ts'
 import { isLogKey, parseLogKey } from '../../base/register-keys.ts'
 import { utf8Length } from '../../crdt/bytes.ts'
 import type { RegisterRecord } from '../../crdt/register.ts'
@@ -143,7 +143,7 @@ export function encodeEntry(
 
 /** Returns the wall clock of the author's node in ms, or the time of the stamp if the entry does not contain it. */
 export function writtenAtMs({ stamp, value }: RegisterRecord): number {
-  return (value && openEntry(value).atMs) ?? wallMsOf(stamp)
+  return (value && openEntry(value).atMs) ?? stampToWallMs(stamp)
 }
 
 /** Returns undefined for an invalid entry, which anyone with the mesh key could write. Only `verify` reports those. */
@@ -157,7 +157,7 @@ export function decodeEntry(
   try {
     const { schema: _, ...body } = parseJson(form.text(by)) as LogEntry & { schema?: number }
     if (typeof body.actor?.name !== 'string' || !Array.isArray(body.registers)) return undefined
-    const at = new Date(form.atMs ?? wallMsOf(stamp)).toISOString()
+    const at = new Date(form.atMs ?? stampToWallMs(stamp)).toISOString()
     return { ...body, namespace, kind: kind as ResourceKind, key, id, version: stamp, at, conflict: false }
   } catch {
     return undefined
@@ -219,7 +219,7 @@ export function findOverruledSteps(entries: readonly LogEntry[]): ReadonlySet<Lo
 /** Returns the newest write to a register that the author of an entry had seen, as text that sorts like its stamp. */
 function findLastSeenWrite({ version, saw, life }: LogEntry, name: string): string {
   if (!life?.parts) return saw
-  const forgottenMs = wallMsOf(version) - recentDeletionMs
+  const forgottenMs = stampToWallMs(version) - recentDeletionMs
   return life.parts[name] ?? life.gone?.[name] ?? forgottenMs.toString(16).padStart(12, '0')
 }
 

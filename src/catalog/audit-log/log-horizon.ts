@@ -1,5 +1,5 @@
 import type { Now } from '../../base/clock.ts'
-import { wallMsOf } from '../../base/register.ts'
+import { stampToWallMs } from '../../base/register.ts'
 import { parseRulesetKey } from '../../base/register-keys.ts'
 import type { Collection } from '../../replica/ports.ts'
 import type { LogEntry } from './log-entry.ts'
@@ -40,7 +40,7 @@ export function createLogHorizon({ collection, oldest, limits, isNearlyFull, now
     if (prev !== null) {
       // If the entry before it has expired, nothing has changed since the start of the retention time.
       const keptSinceMs = now().wallMs - keptMs
-      const hasExpired = wallMsOf(String(prev?.version)) < keptSinceMs && !isNearlyFull()
+      const hasExpired = stampToWallMs(String(prev?.version)) < keptSinceMs && !isNearlyFull()
       return hasExpired ? Math.min(Date.parse(at), keptSinceMs) : Date.parse(at)
     }
     if (searched?.version !== version) searched = { version, hasOlder: hasOlderThan(version) }

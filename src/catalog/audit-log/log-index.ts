@@ -1,4 +1,4 @@
-import { wallMsOf } from '../../base/register.ts'
+import { stampToWallMs } from '../../base/register.ts'
 import { parseLogKey } from '../../base/register-keys.ts'
 import { packedBytesMax } from '../../crdt/delta.ts'
 import type { RegisterRecord } from '../../crdt/register.ts'
@@ -52,7 +52,7 @@ export class LogIndex {
   }
 
   hasStamp(stamp: string): boolean {
-    const wallMs = wallMsOf(stamp)
+    const wallMs = stampToWallMs(stamp)
     const places = this.#timeline.newestFirst({ fromMs: wallMs - stampAheadMsMax, toMs: wallMs + 1 })
     for (const place of places) if (place.stamp === stamp) return true
     return false

@@ -2,7 +2,7 @@ import { FlagsError } from '../../base/errors.ts'
 import { isObject } from '../../base/is-object.ts'
 import { pastReferencesMax } from '../../base/limits.ts'
 import type { Steps } from '../../base/pauses/steps.ts'
-import { recentDeletionMs, wallMsOf } from '../../base/register.ts'
+import { recentDeletionMs, stampToWallMs } from '../../base/register.ts'
 import { allNamespaces, partName, resourceKey } from '../../base/register-keys.ts'
 import { noStamp } from '../../crdt/stamp.ts'
 import { referencesOf } from '../../evaluation/model/dependents.ts'
@@ -116,7 +116,7 @@ export function* registersAt<D, T extends D & Stored>(
   if (then.length === 0 && !isUnchanged) {
     const [first] = since
     if (isFirstLife(first, atMs, isComplete)) return []
-    const before = first?.before && (isComplete || wallMsOf(first.before) <= atMs) && log.definitionBefore(first)
+    const before = first?.before && (isComplete || stampToWallMs(first.before) <= atMs) && log.definitionBefore(first)
     if (!first || !isObject(before)) throw notRemembered(model.kind, key, first)
     for (const register of replacedBy(model, first, before)) registers.set(register.key, register)
   }
@@ -170,7 +170,7 @@ function isFirstLife(first: LogEntry | undefined, atMs: number, isComplete: bool
   if (isComplete) return true
   // By the time of a much later creation, its node may have forgotten an intervening deletion.
   const remembersDeletions = Date.parse(first.at) - atMs < recentDeletionMs
-  return remembersDeletions && first.life !== undefined && wallMsOf(first.life.ended) <= atMs
+  return remembersDeletions && first.life !== undefined && stampToWallMs(first.life.ended) <= atMs
 }
 
 function notRemembered(kind: string, key: string, oldest: LogEntry | undefined): FlagsError {

@@ -1,4 +1,4 @@
-import { registerKeyOf, resourceKey } from '../../base/register-keys.ts'
+import { resourceKey, toRegisterKey } from '../../base/register-keys.ts'
 import { settingsPart } from '../../evaluation/ruleset/flag-version.ts'
 import type { Generation } from '../../evaluation/ruleset/registers.ts'
 import type { RegisterValue } from '../../evaluation/ruleset/ruleset.ts'
@@ -23,7 +23,7 @@ export interface PastFlag {
 export function overridingStops({ namespace, key, registers, since, current }: PastFlag): RegisterValue[] {
   const later = new Set<string>(since.map(({ version }) => version))
   const switchKey = (environment: string) =>
-    registerKeyOf(resourceKey('flag', namespace, key), settingsPart('switch', environment))
+    toRegisterKey(resourceKey('flag', namespace, key), settingsPart('switch', environment))
   // Each of these stops covers only its own environment.
   const except = registers
     .keys()

@@ -1,5 +1,5 @@
 import { murmur128Half } from '../../base/hashing/murmur128.ts'
-import { wallMsOf } from '../../base/register.ts'
+import { stampToWallMs } from '../../base/register.ts'
 import type { Stamp } from '../../crdt/stamp.ts'
 import { parseInstant } from '../../evaluation/compile/time/instant.ts'
 import { type ScheduledInstant, scheduledInstants } from '../../evaluation/compile/time/scheduled-instants.ts'
@@ -87,7 +87,7 @@ export function withScheduled(entries: readonly LogEntry[], untilMs: number, rec
 /** Returns the scheduled changes that took effect before a write, which may have replaced their schedule. */
 export function scheduledBefore(entry: LogEntry, definition: unknown): readonly LogEntry[] {
   if (entry.before === null) return []
-  const at = new Date(wallMsOf(entry.before)).toISOString()
+  const at = new Date(stampToWallMs(entry.before)).toISOString()
   const earlier = { ...entry, version: entry.before as Stamp, at, after: definition }
   return withScheduled([earlier], Date.parse(entry.at), true).filter((one) => one !== earlier)
 }

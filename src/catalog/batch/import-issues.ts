@@ -1,5 +1,5 @@
-import { type InputIssue, rejectionOfDocument } from '../../base/errors.ts'
-import { translatedIssue, withoutRepeated } from '../../base/translated-issues.ts'
+import { createDocumentError, type InputIssue } from '../../base/errors.ts'
+import { translateIssue, withoutRepeated } from '../../base/translated-issues.ts'
 import type { ImportOptions } from './import-types.ts'
 
 /** Issues of an imported document, by their position in the original file. */
@@ -18,7 +18,7 @@ export class ImportIssues {
   add(section: 'flags' | 'segments', index: number, issue: InputIssue): void {
     const origin = this.#options.origins?.[section][index]
     const { path, message, cause } = issue
-    if (origin !== undefined) this.#found.push(translatedIssue(origin, issue))
+    if (origin !== undefined) this.#found.push(translateIssue(origin, issue))
     else
       this.#found.push({ path: path === '' ? `${section}[${index}]` : `${section}[${index}].${path}`, message, cause })
   }
@@ -27,7 +27,7 @@ export class ImportIssues {
   rejectUnlessSkipped(): void {
     if (this.#found.length === 0) return
     const found = withoutRepeated(this.#found.splice(0))
-    if (!this.#options.skipInvalid) throw rejectionOfDocument(found)
+    if (!this.#options.skipInvalid) throw createDocumentError(found)
     this.skipped.push(...found)
   }
 }

@@ -1,7 +1,7 @@
 import { withoutStepTimes } from '../../authoring/releases/progress.ts'
 import type { Now } from '../../base/clock.ts'
 import { undoWithoutApprovalMs } from '../../base/limits.ts'
-import { wallMsOf } from '../../base/register.ts'
+import { stampToWallMs } from '../../base/register.ts'
 import type { FlagDefinition } from '../../evaluation/model/model.ts'
 import { sameJson } from '../../evaluation/model/values/same-json.ts'
 import type { Ruleset } from '../../evaluation/ruleset/ruleset.ts'
@@ -37,10 +37,10 @@ export function isRecentUndo(
   const protections = restrictions.filter(({ approvals }) => approvals !== undefined)
   const isFree = approval === undefined || ('because' in approval && !protections.some(isAffected))
   const isOwn = kind === 'flag' && actor.id === author.id && isFree
-  if (!isOwn || now().wallMs - wallMsOf(version) > undoWithoutApprovalMs) return false
+  if (!isOwn || now().wallMs - stampToWallMs(version) > undoWithoutApprovalMs) return false
   if (!before || !after || !change.before || !change.after) return false
   // A frozen environment keeps what it served at the beginning.
-  if (restrictions.some(({ from }) => from !== undefined && wallMsOf(version) < Date.parse(from))) return false
+  if (restrictions.some(({ from }) => from !== undefined && stampToWallMs(version) < Date.parse(from))) return false
   const names = restrictions.map(({ environment }) => environment)
   const isSame = (one: unknown, other: unknown) =>
     names.every((name) =>

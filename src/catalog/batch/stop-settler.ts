@@ -1,5 +1,5 @@
 import type { Now } from '../../base/clock.ts'
-import { recentDeletionMs, wallMsOf } from '../../base/register.ts'
+import { recentDeletionMs, stampToWallMs } from '../../base/register.ts'
 import { resourceKey } from '../../base/register-keys.ts'
 import { isOnAt } from '../../evaluation/compile/time/schedule.ts'
 import { settingsIn } from '../../evaluation/model/effective-settings.ts'
@@ -131,7 +131,7 @@ export class StopSettler {
     const flag = ruleset.flag(namespace, key)
     if (flag) return stops.filter((stop) => stop.isOverruled && isOnAt(settingsIn(flag, stop.environment), wallMs))
     const { parts = {}, gone = {} } = ruleset.generation('flag', namespace, key)
-    const isOld = (stamp: string) => wallMs - wallMsOf(stamp) > recentDeletionMs
+    const isOld = (stamp: string) => wallMs - stampToWallMs(stamp) > recentDeletionMs
     return Object.values({ ...parts, ...gone }).every(isOld) ? stops.filter(({ stamp }) => isOld(stamp)) : []
   }
 }

@@ -1,6 +1,6 @@
 import { FlagsError } from '../../base/errors.ts'
 import { pageEntriesMax } from '../../base/limits.ts'
-import { wallMsOf } from '../../base/register.ts'
+import { stampToWallMs } from '../../base/register.ts'
 import { allNamespaces } from '../../base/register-keys.ts'
 import type { ChangeLog } from '../audit-log/change-log.ts'
 import type { LogEntry } from '../audit-log/log-entry.ts'
@@ -44,8 +44,8 @@ async function entriesOfRequest(
 ): Promise<readonly LogEntry[]> {
   if (requestId === undefined) return []
   const { entries } = await log.search({
-    fromMs: wallMsOf(version) - requestMsMax,
-    toMs: wallMsOf(version) + requestMsMax,
+    fromMs: stampToWallMs(version) - requestMsMax,
+    toMs: stampToWallMs(version) + requestMsMax,
     select: (entry) => entry.kind === kind && entry.requestId === requestId,
     limit: pageEntriesMax,
   })

@@ -1,6 +1,6 @@
 import type { Now } from '../../base/clock.ts'
 import type { YieldEvery } from '../../base/pauses/steps.ts'
-import { wallMsOf } from '../../base/register.ts'
+import { stampToWallMs } from '../../base/register.ts'
 import { ScheduleQueue } from '../../evaluation/compile/time/schedule-queue.ts'
 import {
   isRecurring,
@@ -125,7 +125,7 @@ function writtenMs(ruleset: Ruleset, { kind, resource, registers }: DueChange): 
   const stamps = registers.flatMap((register) => {
     const [part, environment = ''] = register.split('|')
     const writes = kind === 'flag' ? ruleset.lastWrites(namespace, key, environment) : undefined
-    return writes ? wallMsOf(part === 'switch' ? writes.switch : writes.targeting) : []
+    return writes ? stampToWallMs(part === 'switch' ? writes.switch : writes.targeting) : []
   })
   return stamps.length > 0 ? Math.min(...stamps) : Date.parse(updatedAt)
 }

@@ -1,5 +1,5 @@
 import { parseRegisterKey, resourceKey } from '../../base/register-keys.ts'
-import { registerSchemaOf } from '../../base/register-schema.ts'
+import { readRegisterSchema } from '../../base/register-schema.ts'
 import { defaultEnvironment } from '../../evaluation/model/effective-settings.ts'
 import { splitFlag, splitSegment } from '../../evaluation/ruleset/registers.ts'
 import type { RegisterValue, Ruleset } from '../../evaluation/ruleset/ruleset.ts'
@@ -20,7 +20,7 @@ const beforeAll = '0'
 const noAuthor = { birth: '', ended: '' }
 
 export function isOfNewerSchema(value: Uint8Array | null | undefined): boolean {
-  return value ? registerSchemaOf(value) > schemaVersion : false
+  return value ? readRegisterSchema(value) > schemaVersion : false
 }
 
 /** The flags and segments that require a newer release, and the versions that this node serves instead. */

@@ -1,6 +1,6 @@
 import { registersAtOnceMax } from '../../base/limits.ts'
 import type { Steps, YieldEvery } from '../../base/pauses/steps.ts'
-import { wallMsOf } from '../../base/register.ts'
+import { stampToWallMs } from '../../base/register.ts'
 import { isLogKey, isStopKey, parseRulesetKey, resourceKey } from '../../base/register-keys.ts'
 import type { AppliedChange, RegisterValue, Ruleset } from '../../evaluation/ruleset/ruleset.ts'
 import type { ChangedVersions } from '../../evaluation/ruleset/versions.ts'
@@ -163,7 +163,7 @@ export class RulesetUpdater {
 
   /** Clients with the current root evaluated after the last write, so they know earlier scheduled changes. */
   #tellMissed(missed: readonly DueChange[]): void {
-    const lastMs = wallMsOf(this.#newest)
+    const lastMs = stampToWallMs(this.#newest)
     this.#tellScheduled(
       missed,
       missed.filter(({ atMs }) => atMs > lastMs),

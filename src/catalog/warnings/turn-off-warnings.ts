@@ -1,5 +1,5 @@
 import type { Warning } from '../../authoring/warnings/warning.ts'
-import { firstNames } from '../../base/text/list-text.ts'
+import { abbreviateList } from '../../base/text/list-text.ts'
 import { flagsThatName } from '../../evaluation/model/dependents.ts'
 import { defaultEnvironment, settingsIn } from '../../evaluation/model/effective-settings.ts'
 import { renamedTo } from '../../evaluation/model/former-key.ts'
@@ -39,6 +39,6 @@ export function turnOffWarnings(
   if (stopped.length === 0) return []
   const names = stopped.map(({ key }) => key)
   const verbs = stopped.length === 1 ? ['requires', 'serves its'] : ['require', 'serve their']
-  const message = `is false, so ${firstNames(names, dependentsNamed)}, which ${verbs[0]} this flag, ${verbs[1]} off variation too`
+  const message = `is false, so ${abbreviateList(names, dependentsNamed)}, which ${verbs[0]} this flag, ${verbs[1]} off variation too`
   return [{ code: 'DEPENDENTS_OFF', path: 'enabled', message }]
 }

@@ -1,7 +1,7 @@
 import { FlagsError } from '../../base/errors.ts'
 import { isObject } from '../../base/is-object.ts'
 import { allNamespaces } from '../../base/register-keys.ts'
-import { firstNames } from '../../base/text/list-text.ts'
+import { abbreviateList } from '../../base/text/list-text.ts'
 import { defaultEnvironment } from '../../evaluation/model/effective-settings.ts'
 import { switchProperties, targetingProperties } from '../../evaluation/model/flag-properties.ts'
 import type { Ruleset } from '../../evaluation/ruleset/ruleset.ts'
@@ -115,7 +115,7 @@ function readEnvironmentNames(body: unknown): readonly string[] {
 /** Returns the environments that the caller could name, for an error message. */
 export function listEnvironments(ruleset: EnvironmentSource, { namespace, permissions }: Place): string {
   const names = new Set([...ruleset.startingOff(namespace), ...ruleset.others(namespace).environments.keys()])
-  return firstNames(
+  return abbreviateList(
     [...names].filter((name) => permissions?.seesEnvironment(name) ?? true),
     listedMax,
   )

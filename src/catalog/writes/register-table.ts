@@ -1,6 +1,6 @@
 import { isObject } from '../../base/is-object.ts'
 import { parseJson } from '../../base/json/parse-json.ts'
-import { wallMsOf } from '../../base/register.ts'
+import { stampToWallMs } from '../../base/register.ts'
 import type { Collection } from '../../replica/ports.ts'
 import type { ChangeLog } from '../audit-log/change-log.ts'
 import type { DurableWrites } from './durable-writes.ts'
@@ -115,7 +115,7 @@ export function byCreation(a: Origin, b: Origin): number {
 }
 
 function toOrigin(stamp: string, createdBy: string): Origin {
-  return { createdAt: new Date(wallMsOf(stamp)).toISOString(), createdBy }
+  return { createdAt: new Date(stampToWallMs(stamp)).toISOString(), createdBy }
 }
 
 function parse(value: Uint8Array): { readonly by?: string } {

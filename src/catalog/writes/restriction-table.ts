@@ -1,7 +1,7 @@
 import { memoize } from '../../base/cache/memoize.ts'
 import { FlagsError } from '../../base/errors.ts'
 import { allNamespaces } from '../../base/register-keys.ts'
-import { firstNames } from '../../base/text/list-text.ts'
+import { abbreviateList } from '../../base/text/list-text.ts'
 import type { Restriction } from './policies.ts'
 import type { RegisterTable } from './register-table.ts'
 import type { WriteOptions } from './write-options.ts'
@@ -71,7 +71,7 @@ export class RestrictionTable<Row extends Restriction, Data> {
     )
     const others = isForOne
       ? ''
-      : firstNames(
+      : abbreviateList(
           kept.map((row) => row.namespace),
           10,
         )

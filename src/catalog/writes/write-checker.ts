@@ -1,7 +1,7 @@
 import type { Warning } from '../../authoring/warnings/warning.ts'
 import type { Now } from '../../base/clock.ts'
 import { FlagsError, type InputIssue } from '../../base/errors.ts'
-import { issuesListedMax, usersToldMax } from '../../base/limits.ts'
+import { dependentsListedMax, issuesListedMax } from '../../base/limits.ts'
 import type { Steps } from '../../base/pauses/steps.ts'
 import { mapInSteps, runAtOnce } from '../../base/pauses/steps.ts'
 import type { RegisterChange } from '../../base/register.ts'
@@ -241,7 +241,7 @@ function errorOfOne({ kind, key, after }: ResourceChange, rejected: readonly Fin
   if (after) return new FlagsError('INVALID', `The ${kind} "${key}" is invalid. Nothing was stored.`, { faults })
   const others = faults.length === 1 ? '1 other refers to it' : `${faults.length} others refer to it`
   const message = `The ${kind} "${key}" is in use: ${others}. Nothing was deleted. Change them first.`
-  return new FlagsError('INVALID', message, { faults: faults.slice(0, usersToldMax) })
+  return new FlagsError('INVALID', message, { faults: faults.slice(0, dependentsListedMax) })
 }
 
 function adjusted(change: ResourceChange, findings: readonly Finding[], linker: SegmentLinker): ResourceChange {

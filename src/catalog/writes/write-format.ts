@@ -3,8 +3,8 @@ import {
   parseLogKey,
   parseRegisterKey,
   partName,
-  registerKeyOf,
   resourceKey,
+  toRegisterKey,
 } from '../../base/register-keys.ts'
 import type { RegisterRecord } from '../../crdt/register.ts'
 import type { WriteFormat } from '../../replica/incomplete-writes.ts'
@@ -35,9 +35,9 @@ export function writeFormat(compression: Compression): WriteFormat {
       // Rules refer to variations. A switch refers to nothing, so it does not wait for other registers.
       if (changed.some((name) => !name.startsWith('switch|')))
         for (const [name, stamp] of Object.entries(life?.parts ?? {}))
-          registers.set(registerKeyOf(resource, name), stamp)
+          registers.set(toRegisterKey(resource, name), stamp)
       for (const name of changed)
-        registers.set(resource.startsWith(`${name}|`) ? resource : registerKeyOf(resource, name), version)
+        registers.set(resource.startsWith(`${name}|`) ? resource : toRegisterKey(resource, name), version)
       return { resources, registers, birth: life?.birth || version, ended: life?.ended ?? '' }
     },
   }

@@ -2,7 +2,7 @@ import type { Command } from 'commander'
 import type { z } from 'zod'
 import { pluralize } from '../../authoring/description/words.ts'
 import { allNamespaces } from '../../base/register-keys.ts'
-import { firstNames, parseList } from '../../base/text/list-text.ts'
+import { abbreviateList, parseList } from '../../base/text/list-text.ts'
 import type { initReport } from '../../schemas/environments.ts'
 import type { ApiClient } from '../connection/api-client.ts'
 import { pathOf } from '../connection/api-client.ts'
@@ -42,7 +42,7 @@ export function addInitCommand(program: Command, start: Start): void {
         const plan = await send({ dryRun: 'true' })
         const partial = await readPartialProtections(api, plan)
         for (const { environment, namespaces } of partial) {
-          const state = `${environment} is protected only in ${firstNames(namespaces, 10)}`
+          const state = `${environment} is protected only in ${abbreviateList(namespaces, 10)}`
           if (extendProtections) terminal.err(`${state}. The protection will cover all namespaces.\n`)
           else warn(`${state}. To cover all namespaces, run init with --extend-protections`)
         }

@@ -3,7 +3,7 @@ import { changeVerb } from '../../authoring/description/entry-text.ts'
 import { pluralize } from '../../authoring/description/words.ts'
 import { clusterNow } from '../../base/cluster-clock.ts'
 import { allNamespaces } from '../../base/register-keys.ts'
-import { firstNames } from '../../base/text/list-text.ts'
+import { abbreviateList } from '../../base/text/list-text.ts'
 import { stopText } from '../../evaluation/model/stop.ts'
 import type { CompanyStatus } from '../../schemas/overview.ts'
 import type { ApiResponse } from '../../schemas/responses.ts'
@@ -68,7 +68,7 @@ function nameOf({ namespace, key }: { readonly namespace?: string | undefined; r
 
 function proposalRow({ id, changes, state, createdAt, author }: ApiResponse<'proposal'>): readonly string[] {
   return [
-    firstNames(changes.map(nameOf), 3),
+    abbreviateList(changes.map(nameOf), 3),
     state,
     `${ago(clusterNow() - Date.parse(createdAt))} by ${author.name}`,
     id,

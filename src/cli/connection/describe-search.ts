@@ -1,4 +1,4 @@
-import { firstNames } from '../../base/text/list-text.ts'
+import { abbreviateList } from '../../base/text/list-text.ts'
 import { printable } from '../../base/text/printable.ts'
 import type { ApiResponse } from '../../schemas/responses.ts'
 import { readAvailable } from './read-optional.ts'
@@ -28,6 +28,6 @@ export async function describeSearch(
   const others = searched === undefined ? [] : namespaces.filter((name) => name !== searched)
   if ((searched ?? 'default') === 'default' && others.length === 0 && environment === undefined) return ''
   const places = [environment && `the environment ${environment}`, searched && `the namespace ${searched}`]
-  const advice = others.length > 0 ? ` Use -n to look in ${firstNames(others, namespacesListed)}.` : ''
+  const advice = others.length > 0 ? ` Use -n to look in ${abbreviateList(others, namespacesListed)}.` : ''
   return `${printable(`Searched only ${places.filter(Boolean).join(' in ')}.${advice}`)}\n`
 }

@@ -1,5 +1,5 @@
 import { isProduction } from '../../base/production.ts'
-import { firstNames } from '../../base/text/list-text.ts'
+import { abbreviateList } from '../../base/text/list-text.ts'
 import { printable } from '../../base/text/printable.ts'
 import { defaultEnvironment, settingsIn } from '../../evaluation/model/effective-settings.ts'
 import { renamedTo } from '../../evaluation/model/former-key.ts'
@@ -113,5 +113,5 @@ function linesOf(flag: Flag, environments: readonly string[]): readonly string[]
   if (environments.length <= linesMax) return environments.map((name) => `${name}: ${describeState(flag, name)}`)
   const productionFirst = environments.toSorted((a, b) => Number(isProduction(b)) - Number(isProduction(a)))
   const byState = Map.groupBy(productionFirst, (name) => describeState(flag, name))
-  return Array.from(byState, ([state, names]) => `${firstNames(names, linesMax)}: ${state}`)
+  return Array.from(byState, ([state, names]) => `${abbreviateList(names, linesMax)}: ${state}`)
 }

@@ -1,5 +1,5 @@
 import { isObject } from '../../base/is-object.ts'
-import { likelyJsonCause } from '../../base/json/likely-cause.ts'
+import { findLikelyJsonCause } from '../../base/json/likely-cause.ts'
 import { parseDigits } from '../../evaluation/model/values/whole-numbers.ts'
 import { CommandError } from '../command-error.ts'
 import { readText, sourceName } from './text-file.ts'
@@ -12,7 +12,7 @@ export async function readContexts(file: string): Promise<readonly object[]> {
     if (!contexts.every(isObject)) throw new Error('a context is an object like {"targetingKey": "ann"}')
     return contexts
   } catch (error) {
-    const cause = (error instanceof SyntaxError && likelyJsonCause(content)) || (error as Error).message
+    const cause = (error instanceof SyntaxError && findLikelyJsonCause(content)) || (error as Error).message
     throw new CommandError(
       `${sourceName(file)} contains no contexts (${cause}). Contexts are JSON, like [{"targetingKey": "ann"}].`,
     )

@@ -1,4 +1,4 @@
-import { likelyJsonCause } from '../../base/json/likely-cause.ts'
+import { findLikelyJsonCause } from '../../base/json/likely-cause.ts'
 import { columnNames } from '../../base/text/column-name.ts'
 import { parseList } from '../../base/text/list-text.ts'
 import { UsageError } from '../../config/option-parser.ts'
@@ -40,7 +40,7 @@ function usersInJson(text: string, file: string): readonly string[] {
   try {
     users = parseDigits(text)
   } catch {
-    const cause = likelyJsonCause(text)
+    const cause = findLikelyJsonCause(text)
     if (cause !== undefined) reason = `: ${cause}`
   }
   const isUser = (user: unknown) => typeof user === 'string' || typeof user === 'number'

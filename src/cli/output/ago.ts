@@ -1,5 +1,5 @@
 import { clusterNow } from '../../base/cluster-clock.ts'
-import { utcText } from '../../base/text/utc-text.ts'
+import { formatUtc } from '../../base/text/utc-text.ts'
 
 /** Formats a duration in the largest useful unit. */
 function lasting(ms: number): string {
@@ -28,5 +28,5 @@ export function lastEvaluated(at: string): string {
 /** Formats a time for sentences: `2027-01-31 10:00 UTC`. Has seconds only for times within the next ten minutes. */
 export function utcTime(at: string | number): string {
   const untilMs = new Date(at).getTime() - clusterNow()
-  return utcText(at, { hasSeconds: untilMs > 0 && untilMs < 600_000 })
+  return formatUtc(at, { hasSeconds: untilMs > 0 && untilMs < 600_000 })
 }

@@ -1,14 +1,14 @@
-import { columnsOf, printable } from '../../base/text/printable.ts'
+import { measureWidth, printable } from '../../base/text/printable.ts'
 
 /** Formats rows as aligned columns. The first row is the header. Cells can contain any text. */
 export function formatTable(rows: readonly (readonly string[])[]): string {
   const cells = rows.map((row) => row.map(printable))
   const widths: number[] = []
   for (const row of cells)
-    for (const [column, cell] of row.entries()) widths[column] = Math.max(widths[column] ?? 0, columnsOf(cell))
+    for (const [column, cell] of row.entries()) widths[column] = Math.max(widths[column] ?? 0, measureWidth(cell))
   const lines = cells.map((row) =>
     row
-      .map((cell, column) => cell + ' '.repeat((widths[column] ?? 0) - columnsOf(cell)))
+      .map((cell, column) => cell + ' '.repeat((widths[column] ?? 0) - measureWidth(cell)))
       .join('  ')
       .trimEnd(),
   )
@@ -35,7 +35,7 @@ function wrapped(text: string, width: number): readonly string[] {
   const lines: string[] = []
   for (const word of text.split(' ').filter(Boolean)) {
     const joined = `${lines.at(-1)} ${word}`
-    if (lines.length > 0 && columnsOf(joined) <= width) lines[lines.length - 1] = joined
+    if (lines.length > 0 && measureWidth(joined) <= width) lines[lines.length - 1] = joined
     else lines.push(word)
   }
   return lines

@@ -1,7 +1,7 @@
 import type { Warning } from '../../authoring/warnings/warning.ts'
 import { BoundedCache } from '../../base/cache/bounded-cache.ts'
 import type { Scope } from '../../base/scope.ts'
-import { firstNames } from '../../base/text/list-text.ts'
+import { abbreviateList } from '../../base/text/list-text.ts'
 import { settingsIn } from '../../evaluation/model/effective-settings.ts'
 import type { FlagDefinition, Serve } from '../../evaluation/model/model.ts'
 import type { Ruleset } from '../../evaluation/ruleset/ruleset.ts'
@@ -69,7 +69,7 @@ export class AnonymousRequests implements AnonymousCounter {
         })
         if (keys.length === 0) return []
         const place = namespace === 'default' ? environment : `${environment} of the namespace ${namespace}`
-        return `most browser and mobile requests in ${place} have no user, so the percentages of ${firstNames(keys, namedMax)} give them all the same variation: ${adviceFor(requests)}`
+        return `most browser and mobile requests in ${place} have no user, so the percentages of ${abbreviateList(keys, namedMax)} give them all the same variation: ${adviceFor(requests)}`
       })
   }
 

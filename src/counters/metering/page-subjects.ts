@@ -1,6 +1,6 @@
 import { murmur32 } from '../../base/hashing/hash.ts'
 import { hash } from '../../base/hashing/node-crypto.ts'
-import { networkOf } from '../../base/network-of.ts'
+import { toNetwork } from '../../base/network-of.ts'
 import type { EvaluationContext } from '../../evaluation/model/model.ts'
 import { canonicalJson } from '../../evaluation/model/values/canonical-json.ts'
 
@@ -35,7 +35,7 @@ export class PageSubjects {
     const hour = Math.floor(nowMs / hourMs)
     if (hour !== this.#hour) this.#table.fill(0)
     this.#hour = hour
-    const row = this.#claimRow(murmur32(networkOf(address), this.#seed) || 1)
+    const row = this.#claimRow(murmur32(toNetwork(address), this.#seed) || 1)
     const subjectHash = murmur32(subject, this.#seed) || 1
     for (let at = row + 1; at < row + rowLength; at++) {
       this.#table[at] ||= subjectHash

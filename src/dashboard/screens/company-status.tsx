@@ -1,6 +1,6 @@
 import { useState } from 'preact/hooks'
 import { listChangedKeys } from '../../authoring/description/entry-text.ts'
-import { firstNames } from '../../base/text/list-text.ts'
+import { abbreviateList } from '../../base/text/list-text.ts'
 import { stopText } from '../../evaluation/model/stop.ts'
 import type { CompanyStatus } from '../../schemas/overview.ts'
 import type { Proposal } from '../api/types.ts'
@@ -61,7 +61,7 @@ function localizeTime(text: string): string {
 function itemOf({ id, changes, environments, author, reason }: Proposal): Item {
   return {
     namespace: changes[0]?.namespace ?? namespace.peek(),
-    key: firstNames(listChangedKeys(changes), 2),
+    key: abbreviateList(listChangedKeys(changes), 2),
     environment: environments[0]?.environment,
     path: proposalPath(id),
     text: [author.name, reason].filter(Boolean).join(': '),

@@ -1,6 +1,6 @@
 import type { z } from 'zod'
 import { memoize } from '../../base/cache/memoize.ts'
-import { wallMsOf } from '../../base/register.ts'
+import { stampToWallMs } from '../../base/register.ts'
 import type { FlagSource } from '../compile/compiled-flag.ts'
 import { formatInstant } from '../compile/time/instant.ts'
 import { defaultEnvironment, pickTargeting } from '../model/effective-settings.ts'
@@ -34,7 +34,7 @@ export interface FlagRegisters {
 const off: SwitchData = { enabled: false }
 const noEnvironments: readonly string[] = []
 /** Cached, so that all flags of one write share a timestamp string. */
-const instantOf = memoize(64, (stamp) => formatInstant(wallMsOf(stamp)))
+const instantOf = memoize(64, (stamp) => formatInstant(stampToWallMs(stamp)))
 
 /**
  * Assembles a flag from its registers, ignoring generations up to `ended` (see `Generation` in `registers.ts`). The

@@ -1,5 +1,5 @@
 import { murmur32Joined } from '../../base/hashing/hash.ts'
-import { wallMsOf } from '../../base/register.ts'
+import { stampToWallMs } from '../../base/register.ts'
 import { joinFlat } from '../../base/text/join-flat.ts'
 import { defaultEnvironment } from '../model/effective-settings.ts'
 
@@ -36,7 +36,7 @@ export function versionOf(newest: string, parts: readonly (readonly [name: strin
   const stamps = parts.map(([name, { stamp }]) => [name, stamp === newest ? '' : stamp] as const)
   const digest = digestOf(stamps)
   if (digest === author?.others) return newest
-  const writtenMs = stamps.reduce((sum, [, stamp]) => sum + wallMsOf(stamp), 0)
+  const writtenMs = stamps.reduce((sum, [, stamp]) => sum + stampToWallMs(stamp), 0)
   return newest + writtenMs.toString(16).padStart(13, '0') + digest
 }
 

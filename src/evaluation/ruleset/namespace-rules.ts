@@ -1,5 +1,5 @@
 import type { z } from 'zod'
-import { wallMsOf } from '../../base/register.ts'
+import { stampToWallMs } from '../../base/register.ts'
 import type { RulesetName } from '../../base/register-keys.ts'
 import type { CompiledFlag } from '../compile/compiled-flag.ts'
 import { SegmentTests } from '../compile/conditions/segment-tests.ts'
@@ -461,6 +461,6 @@ type SegmentRegister = StoredRegister<z.infer<typeof segmentRegisterSchema>>
 function assembleSegment(namespace: string, key: string, register: SegmentRegister): Segment | undefined {
   const { data, stamp, birth, by } = register
   if (!data) return undefined
-  const instants = { createdAt: formatInstant(wallMsOf(birth)), updatedAt: formatInstant(wallMsOf(stamp)) }
+  const instants = { createdAt: formatInstant(stampToWallMs(birth)), updatedAt: formatInstant(stampToWallMs(stamp)) }
   return withoutUndefined({ key, namespace, ...data, version: stamp, ...instants, updatedBy: by })
 }

@@ -1,5 +1,5 @@
 import type { RegisterChange } from '../../base/register.ts'
-import { registerKeyOf, resourceKey, type StopName } from '../../base/register-keys.ts'
+import { resourceKey, type StopName, toRegisterKey } from '../../base/register-keys.ts'
 import { defaultEnvironment, pickTargeting } from '../model/effective-settings.ts'
 import { definitionProperties, pickProperties, switchProperties } from '../model/flag-properties.ts'
 import type { FlagDefinition, SegmentDefinition } from '../model/model.ts'
@@ -89,7 +89,7 @@ export function changedRegisters(
 
 /** Returns the keys of all registers of a flag. */
 export function flagRegisterKeys(definition: FlagDefinition): string[] {
-  return Array.from(flagData(definition).keys(), (part) => registerKeyOf(keyOfFlag(definition), part))
+  return Array.from(flagData(definition).keys(), (part) => toRegisterKey(keyOfFlag(definition), part))
 }
 
 export function splitSegment(definition: SegmentDefinition, authorship: Authorship): RegisterChange[] {
@@ -154,7 +154,7 @@ function encode(
 ): RegisterChange[] {
   const { birth, ended, by, ends = [], others = othersOf(authorship, contents) } = authorship
   return Array.from(contents, ([part, data]) => {
-    const key = registerKeyOf(resource, part)
+    const key = toRegisterKey(resource, part)
     if (data === null) return { key, value: null }
     const overruled = part.startsWith('switch|') ? { ends: canBeOn(data) ? idsFor(part, ends) : [] } : undefined
     const envelope = {

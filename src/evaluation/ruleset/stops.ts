@@ -1,5 +1,5 @@
 import { parseJson } from '../../base/json/parse-json.ts'
-import { type RegisterChange, wallMsOf } from '../../base/register.ts'
+import { type RegisterChange, stampToWallMs } from '../../base/register.ts'
 import { type StopName, stopRegisterKey } from '../../base/register-keys.ts'
 import { formatInstant } from '../compile/time/instant.ts'
 import { defaultEnvironment } from '../model/effective-settings.ts'
@@ -51,7 +51,7 @@ export function readStop(name: StopName, stamp: string, value: Uint8Array | null
   if (!value) return undefined
   try {
     const { data } = parseJson(decoder.decode(value)) as { data: StopData }
-    const { action, held, by, reason, except, at = formatInstant(wallMsOf(stamp)) } = data
+    const { action, held, by, reason, except, at = formatInstant(stampToWallMs(stamp)) } = data
     if (
       !stopActions.includes(action) ||
       ![at, by ?? '', reason ?? '', ...except].every((text) => typeof text === 'string')

@@ -1,6 +1,6 @@
 import { memoize } from '../../base/cache/memoize.ts'
 import { environmentsMax } from '../../base/limits.ts'
-import { recentDeletionMs, wallMsOf } from '../../base/register.ts'
+import { recentDeletionMs, stampToWallMs } from '../../base/register.ts'
 import type { FlagPart } from '../../base/register-keys.ts'
 import { defaultEnvironment } from '../model/effective-settings.ts'
 import type { Targeting } from '../model/model.ts'
@@ -161,7 +161,7 @@ function dropOldTombstones(registers: Map<string, StoredRegister<unknown>>): voi
   for (const { stamp } of registers.values()) newest = later(newest, stamp)
   for (const [environment, { live, stamp }] of registers) {
     if (live || environment === defaultEnvironment) continue
-    if (wallMsOf(stamp) < wallMsOf(newest) - recentDeletionMs) registers.delete(environment)
+    if (stampToWallMs(stamp) < stampToWallMs(newest) - recentDeletionMs) registers.delete(environment)
   }
 }
 

@@ -1,7 +1,7 @@
 import type { z } from 'zod'
 import { memoize } from '../../base/cache/memoize.ts'
 import { isObject } from '../../base/is-object.ts'
-import { registerSchemaOf } from '../../base/register-schema.ts'
+import { readRegisterSchema } from '../../base/register-schema.ts'
 import { shapeIssues } from '../model/values/shape-issues.ts'
 import type { Lineage } from './envelope.ts'
 import { openEnvelope, takeSealed, unpackData } from './envelope.ts'
@@ -118,7 +118,7 @@ export class RegisterReader<Data> {
       if (register.stamp === stamp && register.seen === seen && hasEqualBytes(other, value)) return register
     const register = new StoredRegister(stored, this.#schema, before)
     // The data of a newer schema depends on `before`.
-    if (registerSchemaOf(value) > schemaVersion || register.seen !== seen) return register
+    if (readRegisterSchema(value) > schemaVersion || register.seen !== seen) return register
     if (this.#recent.unshift({ value, register }) > sharedMax) this.#recent.pop()
     return register
   }

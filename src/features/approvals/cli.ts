@@ -2,7 +2,7 @@ import { type Command, Option } from 'commander'
 import { listChangedKeys } from '../../authoring/description/entry-text.ts'
 import { describeSchedule } from '../../authoring/description/schedule-lines.ts'
 import { clusterNow } from '../../base/cluster-clock.ts'
-import { firstNames } from '../../base/text/list-text.ts'
+import { abbreviateList } from '../../base/text/list-text.ts'
 import { printable } from '../../base/text/printable.ts'
 import { personPrefix } from '../../catalog/audit-log/log-entry.ts'
 import { CommandError } from '../../cli/command-error.ts'
@@ -171,7 +171,7 @@ function proposalsTable(proposals: readonly Proposal[]): string {
       ...proposals.map(({ id, state, changes, environments, reason = '', createdAt, author }) => [
         id,
         state,
-        changes.length > 3 ? firstNames(listChangedKeys(changes), 1) : listChangedKeys(changes).join(),
+        changes.length > 3 ? abbreviateList(listChangedKeys(changes), 1) : listChangedKeys(changes).join(),
         [...new Set(environments.map(({ environment }) => environment))].join(),
         reason,
         `${ago(clusterNow() - Date.parse(createdAt))} by ${author.name}`,

@@ -1,6 +1,6 @@
 import { parseJson } from '../../base/json/parse-json.ts'
 import { proposalCharactersMax, proposalKeptMs } from '../../base/limits.ts'
-import { type RegisterChange, wallMsOf } from '../../base/register.ts'
+import { type RegisterChange, stampToWallMs } from '../../base/register.ts'
 import { opinionRegisterKey, parseProposalKey, proposalRegisterKey } from '../../base/register-keys.ts'
 import { type Compression, openEntry, packEntry } from '../../catalog/audit-log/entry-form.ts'
 import type { Actor } from '../../catalog/audit-log/log-entry.ts'
@@ -166,7 +166,7 @@ export class ProposalRecords {
 }
 
 export function expiryMsOf(stamp: string): number {
-  return wallMsOf(stamp) + proposalKeptMs
+  return stampToWallMs(stamp) + proposalKeptMs
 }
 
 function isExpired(stamp: string, nowMs: number): boolean {

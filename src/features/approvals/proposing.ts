@@ -1,6 +1,6 @@
 import type { FastifyRequest } from 'fastify'
 import type { Warning } from '../../authoring/warnings/warning.ts'
-import { wallMsOf } from '../../base/register.ts'
+import { stampToWallMs } from '../../base/register.ts'
 import { ChangeSummary } from '../../catalog/model/change-summary.ts'
 import { shownWarnings } from '../../catalog/warnings/change-warnings.ts'
 import { permissionsWithRole } from '../../http/access/select-grants.ts'
@@ -59,13 +59,13 @@ export function proposalResponse(
     author,
     reason,
     required,
-    createdAt: new Date(wallMsOf(stamp)).toISOString(),
+    createdAt: new Date(stampToWallMs(stamp)).toISOString(),
     expiresAt: new Date(expiryMsOf(stamp)).toISOString(),
     environments: status.environments.map(({ namespace, environment, approvals }) => {
       return { namespace, environment, approvals }
     }),
     opinions: status.opinions.map(({ by, agrees, comment, counts, stamp }) => {
-      return { by, agrees, comment, counts, at: new Date(wallMsOf(stamp)).toISOString() }
+      return { by, agrees, comment, counts, at: new Date(stampToWallMs(stamp)).toISOString() }
     }),
     changes,
     mayDecide: person !== undefined && proposals.rejectionOf(status, person) === undefined,

@@ -1,4 +1,4 @@
-import { wallMsOf } from '../../base/register.ts'
+import { stampToWallMs } from '../../base/register.ts'
 import { parseRegisterKey, resourceKey } from '../../base/register-keys.ts'
 import { unrestricted } from '../../catalog/audit-log/permissions.ts'
 import { formatInstant } from '../../evaluation/compile/time/instant.ts'
@@ -94,10 +94,10 @@ export class EndedExperiments {
       const before = kind === 'flag' ? (log.definitionBefore(entry) as Flag | null) : null
       if (!before?.experiment || !life?.birth) continue
       const [saved] = this.#results.list(namespace, key, [])
-      if (saved && Date.parse(saved.report.endedAt) >= wallMsOf(version)) continue
-      const createdAt = formatInstant(wallMsOf(life.birth))
+      if (saved && Date.parse(saved.report.endedAt) >= stampToWallMs(version)) continue
+      const createdAt = formatInstant(stampToWallMs(life.birth))
       this.#running.set(resourceKey('flag', namespace, key), { ...before, namespace, key, createdAt })
-      this.#noteChange(entry, wallMsOf(version))
+      this.#noteChange(entry, stampToWallMs(version))
     }
   }
 

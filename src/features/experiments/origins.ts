@@ -1,4 +1,4 @@
-import { wallMsOf } from '../../base/register.ts'
+import { stampToWallMs } from '../../base/register.ts'
 import type { ChangeLog } from '../../catalog/audit-log/change-log.ts'
 import type { LogEntry } from '../../catalog/audit-log/log-entry.ts'
 import { formatInstant } from '../../evaluation/compile/time/instant.ts'
@@ -52,12 +52,12 @@ function renamesOf(
 ): readonly Rename[] {
   const find = (name: string, matches: (entry: LogEntry) => boolean) =>
     Iterator.from(log.entriesOf(namespace, 'flag', name)).find(matches)
-  const birth = find(key, ({ version }) => wallMsOf(version) >= Date.parse(createdAt))
+  const birth = find(key, ({ version }) => stampToWallMs(version) >= Date.parse(createdAt))
   const formerKey = formerKeyIn(birth?.reason)
   if (!birth || formerKey === undefined) return []
   // An entry has the registers that its write has found.
   const { life } = find(formerKey, ({ version }) => version === birth.version) ?? {}
-  if (!life?.parts || !life.birth || wallMsOf(life.birth) >= Date.parse(createdAt)) return []
-  const former = { key: formerKey, createdAt: formatInstant(wallMsOf(life.birth)) }
+  if (!life?.parts || !life.birth || stampToWallMs(life.birth) >= Date.parse(createdAt)) return []
+  const former = { key: formerKey, createdAt: formatInstant(stampToWallMs(life.birth)) }
   return [{ ...former, stamp: birth.version, parts: life.parts }, ...renamesOf({ ...former, namespace }, log)]
 }

@@ -2,7 +2,7 @@ import { z } from 'zod'
 import { FlagsError } from '../../base/errors.ts'
 import { nodeTime } from '../../base/node-time.ts'
 import { allNamespaces } from '../../base/register-keys.ts'
-import { firstNames } from '../../base/text/list-text.ts'
+import { abbreviateList } from '../../base/text/list-text.ts'
 import { namespaceOfSetting, requireEnvironment } from '../../catalog/writes/declared-environments.ts'
 import { isOnIn } from '../../catalog/writes/protected-effects.ts'
 import { formatInstant } from '../../evaluation/compile/time/instant.ts'
@@ -147,5 +147,5 @@ function plannedSteps(flags: readonly Flag[], { environment, from, until }: Free
       .map((atMs) => `${encodeURI(flag.key)} at ${formatInstant(atMs)}`)
   })
   if (found.length === 0) return []
-  return [`schedules still change flags in this period: ${firstNames(found, stepsListedMax)}`]
+  return [`schedules still change flags in this period: ${abbreviateList(found, stepsListedMax)}`]
 }

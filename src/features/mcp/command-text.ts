@@ -1,4 +1,4 @@
-import { shellWord } from '../../base/text/shell-word.ts'
+import { quoteForShell } from '../../base/text/shell-word.ts'
 import type { AgentRequest } from './api.ts'
 
 /** Returns the CLI command that is equivalent to the request, for the user to run. */
@@ -19,5 +19,5 @@ export function commandText(words: readonly string[], options: Readonly<Record<s
     // As a separate word, such a value would look like another option.
     return value.startsWith('-') ? [`--${name}=${value}`] : [`--${name}`, value]
   })
-  return ['flags-mesh', ...words, ...given].map(shellWord).join(' ')
+  return ['flags-mesh', ...words, ...given].map(quoteForShell).join(' ')
 }

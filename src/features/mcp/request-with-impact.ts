@@ -1,6 +1,6 @@
 import { describeImpact, listImpactLines } from '../../authoring/impact/describe-impact.ts'
 import type { Impact } from '../../authoring/impact/impact.ts'
-import { utcText } from '../../base/text/utc-text.ts'
+import { formatUtc } from '../../base/text/utc-text.ts'
 import { type AgentApi, type AgentRequest, ApiRejection } from './api.ts'
 
 const sectionsMax = 10
@@ -13,7 +13,7 @@ export async function requestWithImpact(
   try {
     const { impact, ...response } = await api.request({ ...request, query: { ...request.query, impact: 'true' } })
     return impact
-      ? { impact: listImpactLines(describeImpact(impact as Impact, utcText, sectionsMax)), ...response }
+      ? { impact: listImpactLines(describeImpact(impact as Impact, formatUtc, sectionsMax)), ...response }
       : response
   } catch (error) {
     const isOlderNode =

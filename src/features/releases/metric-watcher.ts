@@ -2,7 +2,7 @@ import { formatMetricGuard } from '../../authoring/description/guard-text.ts'
 import { findBlocker } from '../../authoring/releases/find-blocker.ts'
 import { listMetricGuards, listUnexpiredMetricGuards } from '../../authoring/releases/metric-guards.ts'
 import { metricPreviewsMax, watchedMetricsMax } from '../../base/limits.ts'
-import { wallMsOf } from '../../base/register.ts'
+import { stampToWallMs } from '../../base/register.ts'
 import { staggerMs } from '../../base/stagger-ms.ts'
 import type { PrometheusServer } from '../../config/prometheus-settings.ts'
 import { listFlagEnvironments, patchIn } from '../../evaluation/model/effective-settings.ts'
@@ -138,7 +138,7 @@ export class MetricWatcher {
   }
 
   #findSwitchedMs({ namespace, key }: Flag, environment: string): number {
-    return wallMsOf(this.#ruleset.lastWrites(namespace, key, environment)?.switch ?? '') || 0
+    return stampToWallMs(this.#ruleset.lastWrites(namespace, key, environment)?.switch ?? '') || 0
   }
 }
 

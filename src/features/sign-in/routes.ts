@@ -2,7 +2,7 @@ import type { FastifyReply, FastifyRequest } from 'fastify'
 import { z } from 'zod'
 import { FlagsError } from '../../base/errors.ts'
 import { failingNetworksMax, signInsPerMinuteMax } from '../../base/limits.ts'
-import { networkOf } from '../../base/network-of.ts'
+import { toNetwork } from '../../base/network-of.ts'
 import { nodeTime } from '../../base/node-time.ts'
 import { roles } from '../../base/roles.ts'
 import { open } from '../../http/access/access.ts'
@@ -73,7 +73,7 @@ export function signInRoutes(
   /** Limits each address, because every sign-in sends requests to the provider. */
   function admitted({ ip }: FastifyRequest): SignIn {
     const signIn = availableIn(people)
-    const window = windows.of(networkOf(ip))
+    const window = windows.of(toNetwork(ip))
     const nowMs = nodeTime.wallMs()
     if (window.use(nowMs) <= signInsPerMinuteMax) return signIn
     const message = `More than ${signInsPerMinuteMax} sign-ins in a minute came from this address. Wait, then sign in again.`
@@ -214,7 +214,7 @@ function logoutRoute(app: App, people: People | undefined): void {
 
   /** Limits only invalid tokens, because providers do not repeat a logout that a node has refused. */
   async function end(token: string, request: FastifyRequest): Promise<void> {
-    const failed = failures.of(networkOf(request.ip))
+    const failed = failures.of(toNetwork(request.ip))
     const nowMs = nodeTime.wallMs()
     if (failed.used(nowMs) >= signInsPerMinuteMax)
       throw new FlagsError('RATE_LIMITED', 'Too many invalid logout tokens came from this address.', {

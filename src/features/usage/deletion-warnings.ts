@@ -1,7 +1,7 @@
 import { joinWithAnd, pluralize } from '../../authoring/description/words.ts'
 import type { Warning } from '../../authoring/warnings/warning.ts'
 import type { Steps } from '../../base/pauses/steps.ts'
-import { firstNames } from '../../base/text/list-text.ts'
+import { abbreviateList } from '../../base/text/list-text.ts'
 import type { Permissions } from '../../catalog/audit-log/permissions.ts'
 import type { ResourceChange } from '../../catalog/model/resource-change.ts'
 import type { NodeServices } from '../../node/feature.ts'
@@ -36,7 +36,7 @@ export function* warnOfDeletions(
   })
   const used = deleted.filter(({ namespace, key }) => flags.get(flagName(namespace, key))?.evaluations)
   const listKeys = (own: readonly ResourceChange[]) =>
-    firstNames(
+    abbreviateList(
       own.map(({ key }) => key),
       namesMax,
     )
@@ -74,10 +74,10 @@ function* describeUse(
     environments,
   } as const
   const { evaluations, counts, clients, services } = yield* flagUsage(usage, now(), query)
-  const places = firstNames(
+  const places = abbreviateList(
     counts.map(({ environment = '' }) => environment),
     detailedMax,
   )
-  const senders = firstNames(authors && services.length > 0 ? services : clients, detailedMax)
+  const senders = abbreviateList(authors && services.length > 0 ? services : clients, detailedMax)
   return `The flag ${key} is in use: ${pluralize(evaluations, 'evaluation')} in ${places} in the last 24 hours${senders && `, by ${senders}`}. Without the flag, services get the default in their code.`
 }

@@ -1,6 +1,6 @@
 import { shorten } from '../../authoring/description/words.ts'
 import { allNamespaces } from '../../base/register-keys.ts'
-import { firstNames } from '../../base/text/list-text.ts'
+import { abbreviateList } from '../../base/text/list-text.ts'
 import { printable } from '../../base/text/printable.ts'
 import { describeSegmentKey, parseOverrideKey } from '../../evaluation/model/override-keys.ts'
 import type { WebhookFormat } from './webhook-format.ts'
@@ -75,7 +75,7 @@ export function summaryOf(bodies: readonly string[]): string {
 function writeLine([first, ...others]: readonly News[]): string {
   const [head = '', ...details] = first ? linesOf(first) : []
   const keys = others.map(({ data }) => data.key ?? '')
-  const also = keys.length > 0 ? `, with ${keys.length} more: ${firstNames(keys, keysMax)}` : ''
+  const also = keys.length > 0 ? `, with ${keys.length} more: ${abbreviateList(keys, keysMax)}` : ''
   return [head + also, ...details.map((line) => line.replace(/^• /, ''))].join('; ')
 }
 

@@ -4,7 +4,7 @@ import { findImpact, type ImpactRequest } from '../../authoring/impact/find-impa
 import type { Warning } from '../../authoring/warnings/warning.ts'
 import { impactWorkMax } from '../../base/limits.ts'
 import type { Steps } from '../../base/pauses/steps.ts'
-import { utcText } from '../../base/text/utc-text.ts'
+import { formatUtc } from '../../base/text/utc-text.ts'
 
 /** Together they fit into a Slack message. */
 const linesMax = 8
@@ -14,7 +14,7 @@ const workMax = impactWorkMax / 10
 
 /** Says who a proposal affects, in a few lines. */
 export function* describeProposal(request: ImpactRequest, warnings: readonly Warning[]): Steps<readonly string[]> {
-  const impact = describeImpact(yield* findImpact({ ...request, workMax }), utcText)
+  const impact = describeImpact(yield* findImpact({ ...request, workMax }), formatUtc)
   const lines = [...warnings.map(({ message }) => message), ...listImpactLines(impact)]
   const shown = lines.slice(0, linesMax).map((line) => shorten(line, lineCharactersMax))
   return lines.length > linesMax ? [...shown, 'Open the proposal to see the rest.'] : shown

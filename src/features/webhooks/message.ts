@@ -4,7 +4,7 @@ import { summarizeEntryChanges } from '../../authoring/description/entry-text.ts
 import { shorten } from '../../authoring/description/words.ts'
 import type { Confinement } from '../../base/confinement.ts'
 import { isObject } from '../../base/is-object.ts'
-import { utcText } from '../../base/text/utc-text.ts'
+import { formatUtc } from '../../base/text/utc-text.ts'
 import type { ChangedDefinitions } from '../../catalog/audit-log/change-log.ts'
 import type { LogEntry } from '../../catalog/audit-log/log-entry.ts'
 import { loggedStopTexts } from '../../evaluation/model/stop.ts'
@@ -74,7 +74,7 @@ function changesIn({ kind, stops }: LogEntry, { before, after }: ChangedDefiniti
 function summaryIn(entry: LogEntry, { before, after }: ChangedDefinitions) {
   if (!summarizedKinds.has(entry.kind)) return {}
   const definitions = { before: isObject(before) ? before : null, after: isObject(after) ? after : null }
-  const lines = summarizeEntryChanges({ ...entry, ...definitions, beforeVersion: entry.before }, utcText)
+  const lines = summarizeEntryChanges({ ...entry, ...definitions, beforeVersion: entry.before }, formatUtc)
   const shown = lines.slice(0, summaryLinesMax).map((line) => shorten(line, summaryCharactersMax))
   const more = lines.length - shown.length
   return lines.length === 0 ? {} : { summary: more > 0 ? [...shown, `${more} more`] : shown }

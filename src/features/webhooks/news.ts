@@ -1,7 +1,7 @@
 import type { Warning } from '../../authoring/warnings/warning.ts'
 import { proposalKeptMs } from '../../base/limits.ts'
 import type { Steps } from '../../base/pauses/steps.ts'
-import { wallMsOf } from '../../base/register.ts'
+import { stampToWallMs } from '../../base/register.ts'
 import type { ResourceChange } from '../../catalog/model/resource-change.ts'
 import { secrets } from '../../node/crypto.ts'
 import type { News } from './message.ts'
@@ -42,7 +42,7 @@ const proposalDays = proposalKeptMs / 86_400_000
 
 /** Returns an event for a proposal that expired, with the same id on all nodes. */
 export function expiredNews({ id, stamp, author, reason }: ExpiredProposal): News {
-  const at = new Date(wallMsOf(stamp) + proposalKeptMs).toISOString()
+  const at = new Date(stampToWallMs(stamp) + proposalKeptMs).toISOString()
   const message = `It was not applied within ${proposalDays} days. ${author.name} proposed it${reason ? `: ${reason}` : '.'}`
   const data = { namespace: '', kind: 'proposal', key: id, change: 'expired', version: stamp, actor: 'schedule' }
   return {

@@ -1,7 +1,7 @@
 import { BoundedCache } from '../../base/cache/bounded-cache.ts'
 import { FlagsError } from '../../base/errors.ts'
 import { failingNetworksMax, failuresPerMinuteMax, rejectedSecretsMax } from '../../base/limits.ts'
-import { networkOf } from '../../base/network-of.ts'
+import { toNetwork } from '../../base/network-of.ts'
 import { RateWindows } from './rate-limit.ts'
 
 /**
@@ -27,7 +27,7 @@ export class Guesses {
 
   /** Throws RATE_LIMITED to an address that keeps guessing. */
   check(nowMs: number, from: Client): void {
-    const failed = this.#failures.of(networkOf(from.ip))
+    const failed = this.#failures.of(toNetwork(from.ip))
     if (failed.used(nowMs) < failuresPerMinuteMax) return
     const message = 'Too many unknown API keys came from this address. Wait, then send a valid one.'
     throw new FlagsError('RATE_LIMITED', message, { retryAfterSeconds: failed.secondsLeft(nowMs) })
@@ -36,7 +36,7 @@ export class Guesses {
   /** Counts a wrong secret. Also throws RATE_LIMITED. */
   add(secret: string, nowMs: number, from: Client): void {
     this.check(nowMs, from)
-    this.#failures.of(networkOf(from.ip)).use(nowMs)
+    this.#failures.of(toNetwork(from.ip)).use(nowMs)
     if (secret.length <= rememberedCharsMax) this.#rejected.set(secret, true)
   }
 

@@ -1,5 +1,5 @@
 import type { FastifyReply, FastifyRequest } from 'fastify'
-import { networkOf } from '../../base/network-of.ts'
+import { toNetwork } from '../../base/network-of.ts'
 import type { StreamClient } from '../../receipts/stream-client.ts'
 import type { Translation } from '../../translation/translation.ts'
 import type { TranslationCache } from '../../translation/translation-cache.ts'
@@ -79,7 +79,7 @@ export async function followState(
       sink: reply.raw,
       start: () => startEventStream(reply),
       key: request.caller?.id,
-      address: networkOf(request.ip),
+      address: toNetwork(request.ip),
       isAdmitted: () => isAdmitted(request),
       endsMs: request.accessEndsMs,
       catchUp: update,

@@ -1,7 +1,7 @@
 import { BoundedCache } from '../../base/cache/bounded-cache.ts'
 import { missedFramesMax } from '../../base/limits.ts'
 import { nodeTime } from '../../base/node-time.ts'
-import { wallMsOf } from '../../base/register.ts'
+import { stampToWallMs } from '../../base/register.ts'
 import type { Catalog } from '../../catalog/ports.ts'
 import type { ChangedVersions } from '../../evaluation/ruleset/versions.ts'
 import type { Freshness } from '../evaluation/freshness.ts'
@@ -109,7 +109,7 @@ export class Updates {
   /** True if this node serves the write and those before it, which can arrive later. */
   #has(stamp: string): boolean {
     const { catalog, node, recent } = this.#deps
-    if (wallMsOf(stamp) < catalog.log.completeSinceMs()) return true
+    if (stampToWallMs(stamp) < catalog.log.completeSinceMs()) return true
     const peers = liveNodes(node).filter(({ root }) => root !== '')
     const [lastHeard] = peers.sort((a, b) => (a.lastSeenMs ?? 0) - (b.lastSeenMs ?? 0))
     return catalog.log.hasWrite(stamp) && !catalog.activation() && (!lastHeard || recent.knows(lastHeard.root))
@@ -118,7 +118,7 @@ export class Updates {
   /** True if this node has everything that each member had after the write. */
   #isLost(stamp: string): boolean {
     const { catalog, node, recent } = this.#deps
-    const sinceMs = nodeTime.wallMs() - wallMsOf(stamp) - announcedMs
+    const sinceMs = nodeTime.wallMs() - stampToWallMs(stamp) - announcedMs
     const isKnown = ({ state, root, lastSeenMs }: MeshMember) =>
       state === 'alive' && lastSeenMs !== null && lastSeenMs < sinceMs && recent.knows(root)
     return !node.lacksSeeds() && !catalog.activation() && otherNodes(node).every(isKnown)

@@ -1,5 +1,5 @@
 import type { FastifyReply } from 'fastify'
-import { networkOf } from '../../base/network-of.ts'
+import { toNetwork } from '../../base/network-of.ts'
 import type { RouteServices } from '../services.ts'
 import { onClose } from '../transport/on-close.ts'
 import type { EventStream, StreamOptions } from './sse.ts'
@@ -35,7 +35,7 @@ export function openClientStream(
     sink,
     start,
     key: request.caller?.id,
-    address: networkOf(request.ip),
+    address: toNetwork(request.ip),
     isAdmitted: () => isAdmitted(request),
     endsMs: request.accessEndsMs,
   })

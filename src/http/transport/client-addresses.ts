@@ -3,7 +3,7 @@ import { BlockList, isIPv4, isIPv6, SocketAddress } from 'node:net'
 import { BoundedCache } from '../../base/cache/bounded-cache.ts'
 import { memoize } from '../../base/cache/memoize.ts'
 import { fullIPv6 } from '../../base/network-of.ts'
-import { firstNames } from '../../base/text/list-text.ts'
+import { abbreviateList } from '../../base/text/list-text.ts'
 import type { Network } from './limits.ts'
 
 /** Maximum proxies that one request passes. Limits the work for a long header. */
@@ -57,7 +57,7 @@ export class ClientAddresses {
     const recent = [...this.#unlisted].filter(([, seenMs]) => nowMs - seenMs < hintMs).map(([address]) => address)
     if (recent.length === 0) return []
     return [
-      `this node ignores X-Forwarded-For from ${firstNames(recent, 3)}, so all callers behind it share one address in rules, guards, limits and the audit log: if it is your proxy, add it to --trust-proxy`,
+      `this node ignores X-Forwarded-For from ${abbreviateList(recent, 3)}, so all callers behind it share one address in rules, guards, limits and the audit log: if it is your proxy, add it to --trust-proxy`,
     ]
   }
 

@@ -1,5 +1,5 @@
 import { yieldEvery } from '../../base/pauses/yield-every.ts'
-import { wallMsOf } from '../../base/register.ts'
+import { stampToWallMs } from '../../base/register.ts'
 import type { LogEntry } from '../../catalog/audit-log/log-entry.ts'
 import { withScheduled } from '../../catalog/audit-log/scheduled-entries.ts'
 import type { Catalog } from '../../catalog/ports.ts'
@@ -28,7 +28,7 @@ export async function withScheduledWithin(
   for (const entry of entries) {
     const { before, kind } = entry
     if (before === null || known.has(before) || (kind !== 'flag' && kind !== 'segment')) continue
-    const at = new Date(wallMsOf(before)).toISOString()
+    const at = new Date(stampToWallMs(before)).toISOString()
     earlier.push({ ...entry, version: before as LogEntry['version'], at, after: catalog.log.definitionBefore(entry) })
   }
   for (const entry of await yieldEvery(currentSchedules(catalog, period, isAsked)))

@@ -2,7 +2,7 @@ import type { FastifyReply, FastifyRequest } from 'fastify'
 import { FlagsError } from '../../base/errors.ts'
 import { clockSkewMsMax } from '../../base/limits.ts'
 import { nodeTime } from '../../base/node-time.ts'
-import { wallMsOf } from '../../base/register.ts'
+import { stampToWallMs } from '../../base/register.ts'
 import type { WriteRequest } from '../../catalog/writes/write-options.ts'
 import { isStamp } from '../../crdt/stamp.ts'
 import { stampDigits, stampIn } from '../../evaluation/model/version-order.ts'
@@ -40,7 +40,7 @@ export function parseUnseen(request: FastifyRequest): WriteRequest['isUnseen'] {
   return (stamp) => {
     if (seen !== undefined && stamp > seen) return true
     // A stop dated in the future would otherwise be impossible to end.
-    const stoppedMs = wallMsOf(stamp)
+    const stoppedMs = stampToWallMs(stamp)
     return startedMs !== undefined && stoppedMs > startedMs && stoppedMs <= nodeTime.wallMs() + clockSkewMsMax
   }
 }

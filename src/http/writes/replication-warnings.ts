@@ -1,5 +1,5 @@
 import type { FastifyRequest, onSendHookHandler } from 'fastify'
-import { firstNames } from '../../base/text/list-text.ts'
+import { abbreviateList } from '../../base/text/list-text.ts'
 import type { AckRequest, Replication } from '../../catalog/writes/write-options.ts'
 import { addWarning, warnAfterWrites } from '../add-warning.ts'
 import { countUnreachable, liveNodes } from '../other-nodes.ts'
@@ -68,7 +68,7 @@ function unreachableWarning(count: number): string | undefined {
 
 function fencedWarning(addresses: readonly string[]): string | undefined {
   if (addresses.length === 0) return undefined
-  return `the change was not sent to ${firstNames(addresses, namedMax)}, because this node's data comes from a backup: see flags-mesh members`
+  return `the change was not sent to ${abbreviateList(addresses, namedMax)}, because this node's data comes from a backup: see flags-mesh members`
 }
 
 function timeoutWarning(replicated: Replication['replicated'] | undefined): string | undefined {
@@ -82,5 +82,5 @@ function lackingWarning(addresses: readonly string[], members: readonly MeshMemb
     const name = members.find((member) => member.address === address)?.name
     return name ? `${name} (${address})` : address
   })
-  return `${firstNames(names, namedMax)} did not confirm the change in time, and may still be serving the old value`
+  return `${abbreviateList(names, namedMax)} did not confirm the change in time, and may still be serving the old value`
 }

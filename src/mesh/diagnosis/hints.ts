@@ -1,5 +1,5 @@
 import type { Logger } from 'pino'
-import { firstNames } from '../../base/text/list-text.ts'
+import { abbreviateList } from '../../base/text/list-text.ts'
 import type { Address, MemberView } from '../../replica/ports.ts'
 import type { Unreachable } from './reachability-watch.ts'
 
@@ -113,6 +113,6 @@ function lostHint(lost: readonly MemberView[]): readonly string[] {
   if (lost.length === 0) return []
   const names = lost.map(({ name, id, address }) => `${name || address} (${id})`)
   return [
-    `isolated from ${firstNames(names, lostNamedMax)}: start these nodes, or repair the network; if one is gone for good, run flags-mesh forget with its id`,
+    `isolated from ${abbreviateList(names, lostNamedMax)}: start these nodes, or repair the network; if one is gone for good, run flags-mesh forget with its id`,
   ]
 }

@@ -1,4 +1,4 @@
-import { type Random, unit } from '../../base/random.ts'
+import { type Random, randomFraction } from '../../base/random.ts'
 
 /** Delay before the views of two members are compared after a difference. It doubles from there. */
 const firstMs = 250
@@ -29,7 +29,7 @@ export class ViewComparison {
   /** Views always differ during a burst of changes, so schedule the comparison for after it. Returns its time. */
   onChange(nowMs: number): number {
     this.hasten()
-    this.#dueMs = Math.min(nowMs + quietMs * (0.75 + unit(this.#random) / 2), this.#comparedMs + lastMs)
+    this.#dueMs = Math.min(nowMs + quietMs * (0.75 + randomFraction(this.#random) / 2), this.#comparedMs + lastMs)
     return this.#dueMs
   }
 
@@ -44,7 +44,7 @@ export class ViewComparison {
     if (nowMs < this.#dueMs) return false
     this.#comparedMs = nowMs
     this.#gapMs = Math.min(lastMs, this.#gapMs * 2)
-    this.#dueMs = nowMs + this.#gapMs * (0.75 + unit(this.#random) / 2)
+    this.#dueMs = nowMs + this.#gapMs * (0.75 + randomFraction(this.#random) / 2)
     return true
   }
 }

@@ -1,4 +1,4 @@
-import { type Random, unit } from '../../base/random.ts'
+import { type Random, randomFraction } from '../../base/random.ts'
 import type { Address } from '../../replica/ports.ts'
 
 export interface BackoffOptions {
@@ -33,6 +33,6 @@ export class Backoff {
   #tried(nowMs: number, address: Address): void {
     const { firstMs, lastMs, random } = this.#options
     const delayMs = Math.min(lastMs, (this.#tries.get(address)?.delayMs ?? firstMs / 2) * 2)
-    this.#tries.set(address, { delayMs, dueMs: nowMs + delayMs * (0.75 + unit(random) / 2) })
+    this.#tries.set(address, { delayMs, dueMs: nowMs + delayMs * (0.75 + randomFraction(random) / 2) })
   }
 }

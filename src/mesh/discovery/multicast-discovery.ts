@@ -1,5 +1,5 @@
 import { createSocket, type Socket } from 'node:dgram'
-import { type Random, unit } from '../../base/random.ts'
+import { type Random, randomFraction } from '../../base/random.ts'
 import type { Endpoint } from '../transport/address.ts'
 import type { MeshLogger } from '../transport/logger.ts'
 
@@ -120,7 +120,7 @@ export class MulticastDiscovery {
     if (isKnown) this.#sent = Math.max(this.#sent, firstGapsMs.length - 1)
     const gapMs = firstGapsMs[this.#sent++] ?? steadyGapMs
     clearTimeout(this.#timer)
-    this.#timer = setTimeout(() => this.#sendNext(), gapMs * (0.75 + unit(random) / 2))
+    this.#timer = setTimeout(() => this.#sendNext(), gapMs * (0.75 + randomFraction(random) / 2))
   }
 
   async #followInterfaces(): Promise<void> {

@@ -1,5 +1,5 @@
 import { lookup } from 'node:dns/promises'
-import { type Random, unit } from '../../base/random.ts'
+import { type Random, randomFraction } from '../../base/random.ts'
 import type { Address } from '../../replica/ports.ts'
 import type { SeedState } from '../diagnosis/hints.ts'
 import { type Endpoint, formatAddress, isLoopback, outwardInterfaces, parseAddress } from '../transport/address.ts'
@@ -120,7 +120,7 @@ export class SeedDiscovery {
     for (const address of due) {
       if (this.#probes.size >= addressesMax) this.#probes.clear()
       const probe = this.#probes.getOrInsertComputed(address, () => ({
-        seq: cookieBit + Math.floor(unit(random) * cookieBit),
+        seq: cookieBit + Math.floor(randomFraction(random) * cookieBit),
       }))
       ping(address, probe.seq)
     }

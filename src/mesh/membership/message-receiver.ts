@@ -1,6 +1,6 @@
 import type Swim from 'swim'
 import type { SwimMember, SwimUpdate } from 'swim'
-import { below, type Random } from '../../base/random.ts'
+import { type Random, randomInteger } from '../../base/random.ts'
 import type { Address } from '../../replica/ports.ts'
 import type { ViewComparison } from '../diagnosis/view-comparison.ts'
 import type { Hello } from '../discovery/hello.ts'
@@ -66,7 +66,7 @@ export class MessageReceiver {
     const { id, name, url, incarnation, viewDigest } = hello
     const update = known.withName({ host: from, state: alive, incarnation, meta: { id, url, left: false, name } })
     if (!forms.acceptHello(from, hello, known.get(from)?.incarnation)) return
-    const chosen = to === 'us' || below(random, Math.max(1, known.liveCount)) < responsesWanted
+    const chosen = to === 'us' || randomInteger(random, Math.max(1, known.liveCount)) < responsesWanted
     if (this.#isStranger(from)) {
       // The selected members inform the others.
       if (chosen) this.#consider(from, { update, wantsSync: viewDigest !== known.viewDigest })

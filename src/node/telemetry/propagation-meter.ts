@@ -1,5 +1,5 @@
 import type { Now } from '../../base/clock.ts'
-import { wallMsOf } from '../../base/register.ts'
+import { stampToWallMs } from '../../base/register.ts'
 import type { Collection, ReplicaEvent } from '../../replica/ports.ts'
 
 /** Measures replication lag to this node. */
@@ -33,7 +33,7 @@ export function createPropagationMeter({ rules, now, sinceWallMs }: PropagationD
       const stamps = new Set(event.keys.map((key) => rules.get(key)?.stamp))
       for (const stamp of stamps.difference(counted)) {
         if (event.sync !== undefined) counted.add(stamp)
-        const writtenMs = stamp === undefined ? 0 : wallMsOf(stamp)
+        const writtenMs = stamp === undefined ? 0 : stampToWallMs(stamp)
         if (writtenMs < sinceWallMs) continue
         for (const listener of listeners) listener(Math.max(0, wallMs - writtenMs))
       }

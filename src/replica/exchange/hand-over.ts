@@ -1,6 +1,6 @@
 import type { Now } from '../../base/clock.ts'
 import { FlagsError } from '../../base/errors.ts'
-import { wallMsOf } from '../../base/register.ts'
+import { stampToWallMs } from '../../base/register.ts'
 import type { Stamp } from '../../crdt/stamp.ts'
 import type { CollectionDeps } from '../collection-deps.ts'
 import type { PendingWrites } from '../pending-writes.ts'
@@ -144,7 +144,7 @@ export class HandOver {
   #unsharedWrites(): number {
     const { map, lastAgreementWallMs } = this.#deps
     const stamps = new Set<Stamp>()
-    for (const { stamp } of map.heads()) if (wallMsOf(stamp) > lastAgreementWallMs()) stamps.add(stamp)
+    for (const { stamp } of map.heads()) if (stampToWallMs(stamp) > lastAgreementWallMs()) stamps.add(stamp)
     return stamps.size
   }
 }

@@ -1,5 +1,5 @@
 import type { Now } from '../../base/clock.ts'
-import { below, unit } from '../../base/random.ts'
+import { randomFraction, randomInteger } from '../../base/random.ts'
 import type { CollectionDeps } from '../collection-deps.ts'
 import type { Peer } from '../gossip/peers.ts'
 import type { AntiEntropy, SyncOutcome } from './anti-entropy.ts'
@@ -40,8 +40,11 @@ export class SyncSchedule {
   }
 
   start(): void {
-    this.#deps.effects.setTimer({ kind: 'probe' }, below(this.#deps.random, this.#deps.profile.probeMs))
-    this.#deps.effects.setTimer({ kind: 'sync-routine' }, below(this.#deps.random, this.#deps.profile.routineMs))
+    this.#deps.effects.setTimer({ kind: 'probe' }, randomInteger(this.#deps.random, this.#deps.profile.probeMs))
+    this.#deps.effects.setTimer(
+      { kind: 'sync-routine' },
+      randomInteger(this.#deps.random, this.#deps.profile.routineMs),
+    )
   }
 
   onProbeTimer(now: Now): void {
@@ -74,7 +77,7 @@ export class SyncSchedule {
   onRoutineTimer(now: Now): void {
     this.#deps.effects.setTimer(
       { kind: 'sync-routine' },
-      this.#deps.profile.routineMs * (0.75 + unit(this.#deps.random) / 2),
+      this.#deps.profile.routineMs * (0.75 + randomFraction(this.#deps.random) / 2),
     )
     const peer = this.#deps.peers.pickMostlyNear(this.#deps.random)
     const { antiEntropy } = this.#deps
@@ -83,7 +86,8 @@ export class SyncSchedule {
   }
 
   onUp(now: Now, peer: Peer): void {
-    if (below(this.#deps.random, this.#deps.peers.size) < this.#deps.profile.greetedMax) this.#probe(now, [peer])
+    if (randomInteger(this.#deps.random, this.#deps.peers.size) < this.#deps.profile.greetedMax)
+      this.#probe(now, [peer])
   }
 
   /** A packet or frame contained the peer's root. */
@@ -103,7 +107,7 @@ export class SyncSchedule {
       peer.differsSinceMs = now.monotonicMs
       peer.syncDueMs = now.monotonicMs + this.#timeoutMs(isFirst) + this.#deps.peers.distanceMs(peer)
     }
-    if (syncHint) this.#hasten(peer, now.monotonicMs + unit(this.#deps.random) * syncHintJitterMs)
+    if (syncHint) this.#hasten(peer, now.monotonicMs + randomFraction(this.#deps.random) * syncHintJitterMs)
     if (now.monotonicMs < this.#urgentUntilMs) this.#hasten(peer, now.monotonicMs)
     this.#arm(now, whenMs(peer))
   }
@@ -133,7 +137,7 @@ export class SyncSchedule {
     const due = this.#differing().filter((peer) => whenMs(peer) <= now.monotonicMs)
     const near = due.filter((peer) => this.#deps.peers.distanceMs(peer) === 0)
     const preferred = near.length > 0 ? near : due
-    const peer = preferred[below(this.#deps.random, preferred.length)]
+    const peer = preferred[randomInteger(this.#deps.random, preferred.length)]
     if (peer !== undefined && now.monotonicMs - peer.lastHeardMs <= freshMs) {
       this.#deps.antiEntropy.open(now, peer.address)
       return
@@ -150,13 +154,13 @@ export class SyncSchedule {
   onEnd(now: Now, peer: Peer, outcome: SyncOutcome, applied: number): void {
     const differs = peer.root !== this.#deps.map.root()
     if (outcome === 'done') this.#restUntilMs = now.monotonicMs + this.#deps.profile.restMs
-    if (outcome === 'busy') peer.syncNotBeforeMs = now.monotonicMs + 100 + below(this.#deps.random, 300)
+    if (outcome === 'busy') peer.syncNotBeforeMs = now.monotonicMs + 100 + randomInteger(this.#deps.random, 300)
     else if (outcome === 'silent' || outcome === 'too-old' || (outcome === 'done' && differs && applied === 0))
       this.#backOff(now, peer)
     else if (outcome === 'done') peer.syncFailures = 0
     if (outcome === 'done' && differs) {
       peer.differsSinceMs = now.monotonicMs
-      peer.syncDueMs = now.monotonicMs + unit(this.#deps.random) * firstContactJitterMs
+      peer.syncDueMs = now.monotonicMs + randomFraction(this.#deps.random) * firstContactJitterMs
     }
     this.#armNext(now)
   }
@@ -165,13 +169,13 @@ export class SyncSchedule {
   #backOff(now: Now, peer: Peer): void {
     const fullMs = Math.min(backoffMsMax, backoffMsMin * 2 ** peer.syncFailures)
     peer.syncFailures++
-    peer.syncNotBeforeMs = now.monotonicMs + fullMs * (0.5 + unit(this.#deps.random) / 2)
+    peer.syncNotBeforeMs = now.monotonicMs + fullMs * (0.5 + randomFraction(this.#deps.random) / 2)
   }
 
   #timeoutMs(isFirst: boolean): number {
     return isFirst
-      ? unit(this.#deps.random) * firstContactJitterMs
-      : this.#deps.profile.patienceMs * (1 + unit(this.#deps.random))
+      ? randomFraction(this.#deps.random) * firstContactJitterMs
+      : this.#deps.profile.patienceMs * (1 + randomFraction(this.#deps.random))
   }
 
   #hasten(peer: Peer, dueMs: number): void {

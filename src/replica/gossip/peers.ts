@@ -1,4 +1,4 @@
-import { below, type Random, sample } from '../../base/random.ts'
+import { type Random, randomInteger, sample } from '../../base/random.ts'
 import type { Address, NodeId, PeerView, Regions } from '../ports.ts'
 
 /** Random attempts per selected peer in a large mesh. */
@@ -121,7 +121,7 @@ export class PeerTable {
 
   /** Selects a near peer, and regularly a distant one. Returns undefined without peers. */
   pickMostlyNear(random: Random): Peer | undefined {
-    const wantsNear = this.#regions.distant.size === 0 || below(random, distantEvery) > 0
+    const wantsNear = this.#regions.distant.size === 0 || randomInteger(random, distantEvery) > 0
     const [peer] = wantsNear ? this.pickNear(random, 1) : this.pick(random, 1, (one) => this.distanceMs(one) > 0)
     return peer ?? this.pick(random, 1)[0]
   }
@@ -134,7 +134,7 @@ export class PeerTable {
     if (this.size <= drawsPerPick * count) return sample(random, this.#order.filter(isWanted), count)
     const chosen = new Set<Peer>()
     for (let draws = 0; chosen.size < count && draws < drawsPerPick * count; draws++) {
-      const peer = this.#order[below(random, this.size)] as Peer
+      const peer = this.#order[randomInteger(random, this.size)] as Peer
       if (isWanted(peer)) chosen.add(peer)
     }
     return [...chosen]

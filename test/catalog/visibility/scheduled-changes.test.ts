@@ -1,13 +1,13 @@
 import { expect, test } from 'vitest'
 import { runAtOnce } from '../../../src/base/pauses/steps.ts'
-import { wallMsOf } from '../../../src/base/register.ts'
+import { stampToWallMs } from '../../../src/base/register.ts'
 import type { DueChange } from '../../../src/catalog/model/schedule.ts'
 import { RulesetUpdater } from '../../../src/catalog/visibility/ruleset-updater.ts'
 import { parseFlag } from '../../../src/evaluation/compile/check/parse.ts'
 import { createRuleset, type RegisterValue } from '../../../src/evaluation/ruleset/ruleset.ts'
 import { created, stamp } from '../../evaluation/testbed.ts'
 
-const startMs = wallMsOf(stamp(0))
+const startMs = stampToWallMs(stamp(0))
 const minuteMs = 60_000
 const at = (minute: number) => new Date(startMs + minute * minuteMs).toISOString()
 

@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { below, seededRandom } from '../../../src/base/random.ts'
+import { randomInteger, seededRandom } from '../../../src/base/random.ts'
 import { inputCount } from '../../support/input-count.ts'
 import { randomSeed } from '../../support/random-seed.ts'
 import { hasOrder, type Operation } from './has-order.ts'
@@ -107,7 +107,7 @@ const callers = fc.array(fc.array(fc.nat(59), { minLength: 4, maxLength: 10 }), 
 test.each([0, 20])('concurrent callers get the responses of one server from nodes that are %i ms apart', async (ms) => {
   const { mesh } = await startService({ delayMs: () => ms })
   const random = seededRandom(randomSeed)
-  const anyNode = () => mesh.node(below(random, 3))
+  const anyNode = () => mesh.node(randomInteger(random, 3))
   let unique = 0
 
   async function check(subject: Subject, scripts: readonly (readonly number[])[]): Promise<void> {

@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { type RegisterChange, wallMsOf } from '../../../src/base/register.ts'
+import { type RegisterChange, stampToWallMs } from '../../../src/base/register.ts'
 import { makeStamp } from '../../../src/crdt/stamp.ts'
 import type { FlagDefinition } from '../../../src/evaluation/model/model.ts'
 import { changedRegisters, flagRegisterKeys, splitFlag } from '../../../src/evaluation/ruleset/registers.ts'
@@ -36,7 +36,7 @@ function createNodes(count: number) {
       // Stamps like a hybrid clock, which follows all stamps that the node has seen. Two nodes can write in the same
       // millisecond.
       const seen = [...held.values()].reduce((newest, stamp) => (stamp > newest ? stamp : newest), '')
-      const counter = wallMsOf(seen) === clockMs ? Number.parseInt(seen.slice(12, 16), 16) + 1 : 0
+      const counter = stampToWallMs(seen) === clockMs ? Number.parseInt(seen.slice(12, 16), 16) + 1 : 0
       const stamp = makeStamp(clockMs, counter, String(index).padStart(16, '0'))
       const records = changes.map((change) => ({ ...change, stamp }))
       sent.push(...records)

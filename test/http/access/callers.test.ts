@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { authenticatedKeysMax, failuresPerMinuteMax, rejectedSecretsMax } from '../../../src/base/limits.ts'
-import { networkOf } from '../../../src/base/network-of.ts'
+import { toNetwork } from '../../../src/base/network-of.ts'
 import type { CallerKey } from '../../../src/catalog/access/api-keys.ts'
 import { createCallers } from '../../../src/http/access/callers.ts'
 import { createLogins } from '../../../src/http/access/logins.ts'
@@ -143,5 +143,5 @@ test.each([
   ['::1', '::/64'],
   ['', ''],
 ])('guesses from %s count for %s', (address, network) => {
-  expect(networkOf(address)).toBe(network)
+  expect(toNetwork(address)).toBe(network)
 })

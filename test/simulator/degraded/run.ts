@@ -1,5 +1,5 @@
 import { FlagsError } from '../../../src/base/errors.ts'
-import { below, randomHex, sample } from '../../../src/base/random.ts'
+import { randomHex, randomInteger, sample } from '../../../src/base/random.ts'
 import { writeFormat } from '../../../src/catalog/writes/write-format.ts'
 import { compression } from '../../../src/node/compression.ts'
 import { changeBy } from '../../support/write-as.ts'
@@ -72,7 +72,7 @@ export async function runDegraded(seed: number, faults: readonly DegradationName
     first.write(change, (options) => first.importDocument(document, 'merge', namespace, options)),
   )
 
-  const strikeAtMs = faultAtMs + stepMs * below(random, 10)
+  const strikeAtMs = faultAtMs + stepMs * randomInteger(random, 10)
   const report = { unavailableMs: 0, servedOnMs: 0 }
   for (let atMs = 0; atMs < endAtMs; atMs += stepMs) {
     const serving = balancer.readyNodes().filter(hasData)

@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto'
 import { createSocket } from 'node:dgram'
 import pino from 'pino'
-import { seededRandom, unit } from '../../../src/base/random.ts'
+import { randomFraction, seededRandom } from '../../../src/base/random.ts'
 import type { KnownPeer } from '../../../src/mesh/discovery/known-peers.ts'
 import { createMesh, type Mesh, type MeshOptions } from '../../../src/mesh/mesh.ts'
 import type { Address, MemberEvent, MemberState } from '../../../src/replica/ports.ts'
@@ -106,7 +106,7 @@ export class LoopbackNetwork {
   }
 
   #carries(from: Address, to: Address): boolean {
-    const carries = !this.cut(from, to) && unit(this.#random) >= this.lossRatio
+    const carries = !this.cut(from, to) && randomFraction(this.#random) >= this.lossRatio
     if (!carries) this.lost++
     return carries
   }

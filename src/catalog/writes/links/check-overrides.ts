@@ -1,4 +1,4 @@
-import { firstNames } from '../../../base/text/list-text.ts'
+import { abbreviateList } from '../../../base/text/list-text.ts'
 import type { SegmentDefinition } from '../../../evaluation/model/model.ts'
 import { parseOverrideKey } from '../../../evaluation/model/override-keys.ts'
 import { partMark } from '../../../evaluation/model/part-keys.ts'
@@ -26,7 +26,7 @@ export function* checkOverrides({
       const hiding = index.listEnvironments(key).filter((name) => options.permissions.seesEnvironment(name))
       if (!change.before || hiding.length === 0 || warned.has(key)) continue
       warned.add(key)
-      const message = `this change does not reach ${firstNames(hiding, 10)}, where ${key} has an override`
+      const message = `this change does not reach ${abbreviateList(hiding, 10)}, where ${key} has an override`
       yield { change, faults: [], warning: { code: 'OVERRIDDEN', path: '', message } }
     }
     const cause = own.find(({ key, before, after }) => !(before && after) && parseOverrideKey(key)?.isPart === false)

@@ -1,5 +1,5 @@
 import { findRelease, isSameStep, splitSchedule, sumPercentage } from '../../../authoring/releases/plan.ts'
-import { wallMsOf } from '../../../base/register.ts'
+import { stampToWallMs } from '../../../base/register.ts'
 import { isOnAt } from '../../../evaluation/compile/time/schedule.ts'
 import { listFlagEnvironments, settingsIn } from '../../../evaluation/model/effective-settings.ts'
 import type { FlagDefinition, Release, Rollout } from '../../../evaluation/model/model.ts'
@@ -51,10 +51,10 @@ export function findServedUntil(
       sumPercentage(weightsOf(settingsIn(flag, environment).targeting.fallthrough, atMs), release.variation)
     // If someone has reduced the share since, only an undo asks for the steps that the clock took back then.
     const isReduced = before && !undoes && share(before, nowMs) < share(after, served)
-    return isReduced ? Math.min(served, returnsTo ? wallMsOf(returnsTo) : startMs) : served
+    return isReduced ? Math.min(served, returnsTo ? stampToWallMs(returnsTo) : startMs) : served
   }
   // A copy of another environment joins its release.
   if (before && listFlagEnvironments(before).some((name) => findEnd(before, nowMs, name) === nowMs)) return nowMs
   // Restoring a backup moves the steps without an entry in the log.
-  return returnsTo ? Math.min(startMs, wallMsOf(returnsTo)) : startMs
+  return returnsTo ? Math.min(startMs, stampToWallMs(returnsTo)) : startMs
 }

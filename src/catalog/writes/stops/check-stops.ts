@@ -1,7 +1,7 @@
 import { withEnvironmentSettings } from '../../../authoring/edits/with-settings.ts'
 import type { Warning } from '../../../authoring/warnings/warning.ts'
 import { FlagsError } from '../../../base/errors.ts'
-import { wallMsOf } from '../../../base/register.ts'
+import { stampToWallMs } from '../../../base/register.ts'
 import { isOnAt } from '../../../evaluation/compile/time/schedule.ts'
 import { defaultEnvironment, environmentsWith, settingsIn } from '../../../evaluation/model/effective-settings.ts'
 import { renamedTo } from '../../../evaluation/model/former-key.ts'
@@ -91,7 +91,12 @@ function applyStops(
     const undone = stop.action === 'off' ? intent.undoes : undefined
     if (undone !== undefined && undone > stop.stamp) continue
     const earlier = stop.action === 'off' ? (undone ?? intent.returnsTo) : undefined
-    const kept = withFormerPercentages(before, flag, name, earlier ? { thenMs: wallMsOf(earlier), nowMs } : undefined)
+    const kept = withFormerPercentages(
+      before,
+      flag,
+      name,
+      earlier ? { thenMs: stampToWallMs(earlier), nowMs } : undefined,
+    )
     if (kept.hasKept) warn('STOP_HOLDS', name, 'fallthrough', stop, `keeps its percentages, because CAUSE. ${advice}`)
     flag = kept.flag
   }

@@ -1,6 +1,6 @@
 import type { Now } from '../../../base/clock.ts'
 import { peerWaitMs } from '../../../base/limits.ts'
-import { wallMsOf } from '../../../base/register.ts'
+import { stampToWallMs } from '../../../base/register.ts'
 import { isStopKey } from '../../../base/register-keys.ts'
 import type { Collection } from '../../../replica/ports.ts'
 
@@ -40,7 +40,7 @@ export class MissedStops {
     if (!this.#waking) return
     const { wallMs, stops } = this.#waking
     for (const key of registerKeys.filter(isStopKey))
-      if (wallMsOf(this.#collection.get(key)?.stamp ?? '') < wallMs) stops.add(key)
+      if (stampToWallMs(this.#collection.get(key)?.stamp ?? '') < wallMs) stops.add(key)
   }
 
   /** Returns the registers of the stops that may be later than a request that is read now. */

@@ -1,5 +1,5 @@
 import type { Command } from 'commander'
-import { groupByRegion, roundTripText } from '../../../base/regions.ts'
+import { formatRoundTrip, groupByRegion } from '../../../base/regions.ts'
 import type { ApiResponse } from '../../../schemas/responses.ts'
 import { pathOf } from '../../connection/api-client.ts'
 import { addConnectionOptions, type Start } from '../../connection/session.ts'
@@ -78,6 +78,6 @@ function rowOf(member: MeshResponse['members'][number], ownRoot: string): readon
     root === ownRoot ? 'the same' : root || 'not yet known',
     lastSeenMs == null ? 'never' : ago(lastSeenMs),
     clockOffsetMs == null ? '' : clockOffset(clockOffsetMs),
-    roundTripMs == null ? '' : roundTripText(roundTripMs),
+    roundTripMs == null ? '' : formatRoundTrip(roundTripMs),
   ]
 }

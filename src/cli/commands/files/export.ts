@@ -1,5 +1,5 @@
 import type { Command } from 'commander'
-import { firstNames } from '../../../base/text/list-text.ts'
+import { abbreviateList } from '../../../base/text/list-text.ts'
 import { withMarks } from '../../../formats/export-marks.ts'
 import { addConnectionOptions, type Start, yamlOf } from '../../connection/session.ts'
 import { replaceFile } from '../../output/replace-file.ts'
@@ -33,7 +33,7 @@ export function addExportCommand(program: Command, start: Start): void {
       const counts = { flags: document.flags.length, segments: document.segments.length }
       const found = `${quantity(counts.flags, 'flag')} and ${quantity(counts.segments, 'segment')}`
       const names = [...new Set([...document.flags, ...document.segments].map((one) => one.namespace))]
-      const several = names.length > 1 ? ` of the namespaces ${firstNames(names, 10)}` : ''
+      const several = names.length > 1 ? ` of the namespaces ${abbreviateList(names, 10)}` : ''
       // The namespace can come from a variable or a profile.
       terminal.err(`Wrote ${found}${namespace ? ` of the namespace ${namespace}` : several} to ${file}.\n`)
       await print({ file, ...counts }, () => '')

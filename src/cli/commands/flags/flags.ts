@@ -1,6 +1,6 @@
 import { type Command, Option } from 'commander'
 import { clusterNow } from '../../../base/cluster-clock.ts'
-import { columnsOf, printable } from '../../../base/text/printable.ts'
+import { measureWidth, printable } from '../../../base/text/printable.ts'
 import type { Flag } from '../../../evaluation/model/model.ts'
 import { RejectedError } from '../../command-error.ts'
 import { pathOf } from '../../connection/api-client.ts'
@@ -141,7 +141,7 @@ function tableOf(flags: readonly Flag[], environment: string | undefined, column
   const all = environment === undefined ? ['default', ...[...named].sort()] : [environment]
   const shown = [...all]
   let table = tableWith(flags, shown)
-  while (shown.length > 1 && table.split('\n').some((line) => columnsOf(line) > columns)) {
+  while (shown.length > 1 && table.split('\n').some((line) => measureWidth(line) > columns)) {
     shown.pop()
     table = tableWith(flags, shown)
   }

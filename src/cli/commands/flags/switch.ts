@@ -1,7 +1,7 @@
 import { type Command, Option } from 'commander'
 import { clusterNow } from '../../../base/cluster-clock.ts'
 import { peerWaitMs } from '../../../base/limits.ts'
-import { shellWord } from '../../../base/text/shell-word.ts'
+import { quoteForShell } from '../../../base/text/shell-word.ts'
 import { isOnAt } from '../../../evaluation/compile/time/schedule.ts'
 import { defaultEnvironment, environmentsWith, settingsIn } from '../../../evaluation/model/effective-settings.ts'
 import type { Flag, SwitchStep } from '../../../evaluation/model/model.ts'
@@ -85,7 +85,7 @@ async function writeSwitches(
 
 function describeMissingOffVariation(flag: Flag, environment: string | undefined): string {
   const command = [
-    `flags-mesh set ${shellWord(flag.key)} offVariation=${shellWord(findFalseVariation(flag) ?? 'NAME')}`,
+    `flags-mesh set ${quoteForShell(flag.key)} offVariation=${quoteForShell(findFalseVariation(flag) ?? 'NAME')}`,
     ...(flag.namespace === 'default' ? [] : ['-n', flag.namespace]),
     ...(environment === undefined ? [] : ['-e', environment]),
   ]

@@ -1,5 +1,5 @@
 import { type Document, isMap, isNode, isScalar, type Pair, parseAllDocuments, visit } from 'yaml'
-import { likelyCause } from '../../../base/json/likely-cause.ts'
+import { findLikelyCause } from '../../../base/json/likely-cause.ts'
 import { exactNumber } from './whole-numbers.ts'
 import { keepLeadingZeros, restoreTexts } from './yaml-texts.ts'
 
@@ -18,7 +18,7 @@ export function readYaml(text: string, finish: Finish = (value) => value, { keep
   const lines = text.includes('\n') ? text : text.replaceAll('\r', '\n')
   return [...parseAllDocuments(lines, options)].map((document) => {
     const [error] = document.errors
-    if (error) throw new Error(likelyCause(lines) ?? error.message)
+    if (error) throw new Error(findLikelyCause(lines) ?? error.message)
     restoreTexts(document)
     if (keepsZeros) keepLeadingZeros(document)
     return finish(document.toJS({ reviver: exact, maxAliasCount: aliasesMax }), anchoredIn(document))

@@ -1,5 +1,5 @@
 import type { InputIssue } from '../../../base/errors.ts'
-import { likelyJsonCause } from '../../../base/json/likely-cause.ts'
+import { findLikelyJsonCause } from '../../../base/json/likely-cause.ts'
 import { parseJson } from '../../../base/json/parse-json.ts'
 import { repeatedNameWarning } from '../../../base/json/repeated-names.ts'
 import { joinPath } from './well-formed.ts'
@@ -27,7 +27,7 @@ export function parseDefinition(text: string, warn?: (warning: string) => void):
   try {
     value = parseExactly(text)
   } catch (error) {
-    throw new SyntaxError(likelyJsonCause(text) ?? (error as SyntaxError).message)
+    throw new SyntaxError(findLikelyJsonCause(text) ?? (error as SyntaxError).message)
   }
   const warning = warn && repeatedNameWarning(text, value)
   if (warning !== undefined) warn?.(warning)

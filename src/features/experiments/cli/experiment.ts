@@ -1,6 +1,6 @@
 import type { Command } from 'commander'
 import { hasExperiment } from '../../../authoring/edits/variations-in-effect.ts'
-import { firstNames, parseList } from '../../../base/text/list-text.ts'
+import { abbreviateList, parseList } from '../../../base/text/list-text.ts'
 import { CommandError, RejectedError } from '../../../cli/command-error.ts'
 import { pathOf } from '../../../cli/connection/api-client.ts'
 import { DryRunOption } from '../../../cli/connection/dry-run.ts'
@@ -78,7 +78,7 @@ async function changeExperiment(session: Session, flag: Flag, options: Experimen
   )
   if (session.environment !== undefined && others.length > 0)
     session.warn(
-      `all environments share the experiment, so this also ${end ? 'ends' : 'changes'} it in ${firstNames(others, 10)}`,
+      `all environments share the experiment, so this also ${end ? 'ends' : 'changes'} it in ${abbreviateList(others, 10)}`,
     )
   const response = await api.request({ method: 'PATCH', path, query: { namespace, reason }, body })
   const done = end

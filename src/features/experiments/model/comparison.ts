@@ -1,4 +1,4 @@
-import { wallMsOf } from '../../../base/register.ts'
+import { stampToWallMs } from '../../../base/register.ts'
 import { parseInstant } from '../../../evaluation/compile/time/instant.ts'
 import { defaultEnvironment, environmentsWith } from '../../../evaluation/model/effective-settings.ts'
 import type { Flag, Guard, OutcomeEvent, Rollout, WaitingSteps } from '../../../evaluation/model/model.ts'
@@ -95,7 +95,7 @@ export function stepIn(
   if (!rollout?.waitingSteps || pendingSteps(rollout, 0).length === 0) return undefined
   const owner = environmentsWith(flag, 'fallthrough').includes(environment) ? environment : defaultEnvironment
   const { key, switch: switched = '', targeting = '', edited = targeting } = originOf(flag, owner)
-  const startMs = wallMsOf(switched > edited ? switched : edited)
+  const startMs = stampToWallMs(switched > edited ? switched : edited)
   const counted = comparison('step', { ...flag, key }, [owner, 'step', switched, edited], [], sha256)
   return { ...counted, steps: rollout.waitingSteps, owner, startMs }
 }

@@ -1,4 +1,4 @@
-import { wallMsOf } from '../../../base/register.ts'
+import { stampToWallMs } from '../../../base/register.ts'
 import { staggerMs } from '../../../base/stagger-ms.ts'
 import { formatInstant, parseInstant } from '../../../evaluation/compile/time/instant.ts'
 import { patchIn } from '../../../evaluation/model/effective-settings.ts'
@@ -39,7 +39,8 @@ export class BanditUpdater {
     const endMs = lastEndMs(rollout.bandit, nowMs)
     // A change of this environment's settings applies until the next slice ends.
     const lastWrites = this.#ruleset.lastWrites(flag.namespace, flag.key, environment)
-    if (!lastWrites || endMs <= Math.max(wallMsOf(lastWrites.switch), wallMsOf(lastWrites.targeting))) return undefined
+    if (!lastWrites || endMs <= Math.max(stampToWallMs(lastWrites.switch), stampToWallMs(lastWrites.targeting)))
+      return undefined
     const isDecided = (parseInstant(rollout.bandit.decidedAt ?? '') ?? 0) >= endMs || this.#settled.get(id) === endMs
     if (isDecided || nowMs < endMs + graceMs + staggerMs(rank, staggerStepMs)) return undefined
     this.#settled.set(id, endMs)

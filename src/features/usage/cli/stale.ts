@@ -1,6 +1,6 @@
 import type { Command } from 'commander'
 import { clusterNow } from '../../../base/cluster-clock.ts'
-import { shellWord } from '../../../base/text/shell-word.ts'
+import { quoteForShell } from '../../../base/text/shell-word.ts'
 import { CommandError } from '../../../cli/command-error.ts'
 import { describeSearch } from '../../../cli/connection/describe-search.ts'
 import { addConnectionOptions, type Start, scopeOptions } from '../../../cli/connection/session.ts'
@@ -114,7 +114,7 @@ function adviseNextStep(
   source: readonly SourceReference[] = [],
 ): string {
   if (removable && source.length === 0)
-    return `flags-mesh delete ${shellWord(key)}${scopeOptions({ namespace, environment: undefined })}`
+    return `flags-mesh delete ${quoteForShell(key)}${scopeOptions({ namespace, environment: undefined })}`
   if (uncounted && !lastEvaluatedAt && source.length === 0) return 'check whether any code still reads it'
   return source.length > 0 || lastEvaluatedAt || usersOf(blockedBy)
     ? 'remove its uses'

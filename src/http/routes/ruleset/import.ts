@@ -1,11 +1,11 @@
 import { z } from 'zod'
 import type { Warning } from '../../../authoring/warnings/warning.ts'
 import { type DocumentFormat, documentFormats } from '../../../base/document-formats.ts'
-import { FlagsError, rejectionOfDocument } from '../../../base/errors.ts'
+import { createDocumentError, FlagsError } from '../../../base/errors.ts'
 import { importBytesMax } from '../../../base/limits.ts'
 import { nodeTime } from '../../../base/node-time.ts'
 import { yieldEvery } from '../../../base/pauses/yield-every.ts'
-import { firstNames } from '../../../base/text/list-text.ts'
+import { abbreviateList } from '../../../base/text/list-text.ts'
 import type { Permissions } from '../../../catalog/audit-log/permissions.ts'
 import { prepareImport } from '../../../catalog/imports/prepare-import.ts'
 import { checkReadOnlyParts, omitReadOnlyParts } from '../../../catalog/imports/read-only-parts.ts'
@@ -184,7 +184,7 @@ function namesNoEnvironment(coverage: FileCoverage | undefined): boolean {
 
 function warnOfMissingTarget(ruleset: Ruleset, coverage: FileCoverage | undefined): readonly Warning[] {
   if (!namesNoEnvironment(coverage) || !isInitialized(ruleset)) return []
-  const names = firstNames(declaredEnvironments(ruleset), 10)
+  const names = abbreviateList(declaredEnvironments(ruleset), 10)
   const message = `the file names no environment, so it has no effect in ${names}. Choose one with -e or ?environment=`
   return [{ code: 'STARTS_OFF', path: '', message }]
 }
@@ -192,7 +192,7 @@ function warnOfMissingTarget(ruleset: Ruleset, coverage: FileCoverage | undefine
 /** Returns a resource as text for the YAML parser, which also reads the documents in it. */
 function jsonBytes(resource: unknown): Buffer {
   const issue = findLongNumber(resource)
-  if (issue) throw rejectionOfDocument([issue])
+  if (issue) throw createDocumentError([issue])
   return Buffer.from(JSON.stringify(resource))
 }
 

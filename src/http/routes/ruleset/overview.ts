@@ -2,7 +2,7 @@ import { z } from 'zod'
 import { describeNextStep, describeSettings } from '../../../authoring/description/settings-text.ts'
 import { nodeTime } from '../../../base/node-time.ts'
 import { forEachYielding } from '../../../base/pauses/yield-every.ts'
-import { utcText } from '../../../base/text/utc-text.ts'
+import { formatUtc } from '../../../base/text/utc-text.ts'
 import type { Permissions } from '../../../catalog/audit-log/permissions.ts'
 import { defaultEnvironment } from '../../../evaluation/model/effective-settings.ts'
 import type { Flag } from '../../../evaluation/model/model.ts'
@@ -87,7 +87,7 @@ function releasesOf(flag: Flag, asked: readonly string[] | undefined): CompanySt
   const nowMs = nodeTime.wallMs()
   return (asked ?? [defaultEnvironment, ...Object.keys(environments)]).flatMap((environment) => {
     const [running] = runningIn([flag], environment, nowMs)
-    const next = describeNextStep(flag, environment, nowMs, (at) => utcText(at))
+    const next = describeNextStep(flag, environment, nowMs, (at) => formatUtc(at))
     if (!next && !running?.next && !running?.rollout.guards) return []
     return { namespace, key, environment, now: describeSettings(flag, environment, nowMs), next }
   })

@@ -1,6 +1,6 @@
 import { pino } from 'pino'
 import { expect, onTestFinished, test, vi } from 'vitest'
-import { seededRandom, unit } from '../../../../src/base/random.ts'
+import { randomFraction, seededRandom } from '../../../../src/base/random.ts'
 import { rolloutIn } from '../../../../src/evaluation/model/served.ts'
 import { firstServed } from '../../../../src/features/experiments/model/compare.ts'
 import { ComparisonSample } from '../../../../src/features/experiments/model/comparison-sample.ts'
@@ -34,7 +34,7 @@ test('after each slice all nodes find the same weights: more for what does bette
   for (let user = 0; user < 3_000; user++) {
     const context = { targetingKey: `user-${user}` }
     const variation = all[user % 3]!.serve(context) as keyof typeof rates
-    if (unit(random) < rates[variation]) all[(user + 1) % 3]!.track({ event: 'purchase', context })
+    if (randomFraction(random) < rates[variation]) all[(user + 1) % 3]!.track({ event: 'purchase', context })
   }
   exchange()
   exchange()

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { seededRandom, unit } from '../../../../src/base/random.ts'
+import { randomFraction, seededRandom } from '../../../../src/base/random.ts'
 import { checkout, meshOf, startMs } from '../../../support/outcome-mesh.ts'
 
 test('subjects are served at one node and buy at another, and all nodes report the same', () => {
@@ -11,7 +11,7 @@ test('subjects are served at one node and buy at another, and all nodes report t
     const variation = all[user % 3]!.serve(context) as 'on' | 'off'
     // A returning subject counts once, even on another node.
     all[(user + 1) % 3]!.serve(context, startMs + 500)
-    if (unit(random) >= (variation === 'on' ? 0.2 : 0.1)) continue
+    if (randomFraction(random) >= (variation === 'on' ? 0.2 : 0.1)) continue
     bought[variation]++
     all[(user + 1) % 3]!.track({ event: 'purchase', context })
     all[(user + 2) % 3]!.track({ event: 'purchase', context })
@@ -92,7 +92,7 @@ test('a ramp under a falling base rate shows no effect where there is none', () 
     const isLate = user >= 2_000
     const nowMs = startMs + (isLate ? 7_200_000 : 0)
     all[0]!.serve(context, nowMs)
-    if (unit(random) < (isLate ? 0.05 : 0.4)) all[0]!.track({ event: 'purchase', context }, nowMs + 1_000)
+    if (randomFraction(random) < (isLate ? 0.05 : 0.4)) all[0]!.track({ event: 'purchase', context }, nowMs + 1_000)
   }
   exchange()
   const report = all[0]!.report(startMs + 8_000_000)

@@ -2,7 +2,7 @@ import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { sampledVariationsMax } from '../../../../src/base/limits.ts'
 import { runAtOnce } from '../../../../src/base/pauses/steps.ts'
-import { seededRandom, unit } from '../../../../src/base/random.ts'
+import { randomFraction, seededRandom } from '../../../../src/base/random.ts'
 import type { RegisterChange } from '../../../../src/base/register.ts'
 import { usageCollection } from '../../../../src/counters/usage-collection.ts'
 import { parseFlag } from '../../../../src/evaluation/compile/check/parse.ts'
@@ -31,7 +31,7 @@ function guarded(nodes: number, rollout: object, more: object = {}) {
     for (let user = 0; user < users; user++) {
       const context = { targetingKey: `user-${seed}-${user}` }
       const variation = mesh.all[user % nodes]!.serve(context) as 'on' | 'off'
-      if (unit(random) < rates[variation]) mesh.all[(user + 1) % nodes]!.track({ event: 'error', context })
+      if (randomFraction(random) < rates[variation]) mesh.all[(user + 1) % nodes]!.track({ event: 'error', context })
     }
     mesh.exchange()
     mesh.exchange()

@@ -1,4 +1,4 @@
-import { type Random, seededRandom, unit } from '../../../../base/random.ts'
+import { type Random, randomFraction, seededRandom } from '../../../../base/random.ts'
 import type { Outcomes } from './difference.ts'
 
 /** Sum of the weights of a rollout. */
@@ -47,8 +47,9 @@ function gammaDraw(shape: number, random: Random): number {
   const d = shape - 1 / 3
   const c = 1 / Math.sqrt(9 * d)
   for (;;) {
-    const normal = Math.sqrt(-2 * Math.log(1 - unit(random))) * Math.cos(2 * Math.PI * unit(random))
+    const normal = Math.sqrt(-2 * Math.log(1 - randomFraction(random))) * Math.cos(2 * Math.PI * randomFraction(random))
     const v = (1 + c * normal) ** 3
-    if (v > 0 && Math.log(1 - unit(random)) < 0.5 * normal * normal + d - d * v + d * Math.log(v)) return d * v
+    if (v > 0 && Math.log(1 - randomFraction(random)) < 0.5 * normal * normal + d - d * v + d * Math.log(v))
+      return d * v
   }
 }
