@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto'
 import { runAtOnce } from '../../src/base/pauses/steps.ts'
 import { type Random, randomHex } from '../../src/base/random.ts'
 import { type ChangeLog, createChangeLog } from '../../src/catalog/audit-log/change-log.ts'
-import { createFlagModel, registersOf } from '../../src/catalog/model/resource-model.ts'
+import { buildRegisterChanges, createFlagModel } from '../../src/catalog/model/resource-model.ts'
 import { logged } from '../../src/catalog/writes/resource-writer.ts'
 import type { FlagDefinition } from '../../src/evaluation/model/model.ts'
 import { createRuleset, type Ruleset } from '../../src/evaluation/ruleset/ruleset.ts'
@@ -80,7 +80,7 @@ export class NodeViews {
     const registers = Array.from(flags, ([key, after]) => {
       const before = ruleset.flag(namespace, key)
       const life = model.generation(namespace, key)
-      const changed = registersOf(model, before, after, { ...life, by: actor.name })
+      const changed = buildRegisterChanges(model, before, after, { ...life, by: actor.name })
       const change = after ? 'updated' : 'deleted'
       const entry = { change, namespace, key, before, after, life } as const
       return logged(log, model, { ...entry, resources: flags.size }, changed, writeAs(actor))

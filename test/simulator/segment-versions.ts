@@ -1,7 +1,7 @@
 import { FlagsError } from '../../src/base/errors.ts'
 import { randomInteger, sample } from '../../src/base/random.ts'
 import { withoutProvenance } from '../../src/catalog/model/resource-change.ts'
-import { createSegmentModel, registersOf } from '../../src/catalog/model/resource-model.ts'
+import { buildRegisterChanges, createSegmentModel } from '../../src/catalog/model/resource-model.ts'
 import { identifyUnchangedParts, joinParts } from '../../src/catalog/model/segment-parts.ts'
 import type { SegmentDefinition } from '../../src/evaluation/model/model.ts'
 import { partKeyOf } from '../../src/evaluation/model/part-keys.ts'
@@ -92,7 +92,7 @@ export class SegmentVersions {
       const { key, after } = change
       const others = othersOf(change)
       const authorship = { ...model.generation(namespace, key), by: 'sim', ...(others !== undefined && { others }) }
-      return registersOf(model, ruleset.segment(namespace, key), after, authorship)
+      return buildRegisterChanges(model, ruleset.segment(namespace, key), after, authorship)
     })
     try {
       if (registers.length > 0) node.write(registers)

@@ -123,7 +123,7 @@ export function createApiKeys({ table, collection, secrets }: ApiKeysDeps): ApiK
     return stored && secrets.equal(hash, stored.hash) ? stored : undefined
   }
 
-  function keyOf(secret: string, nowMs: number): ApiKey | undefined {
+  function findBySecret(secret: string, nowMs: number): ApiKey | undefined {
     const stored = findStoredKey(secret)
     return stored && nowMs < stored.expiresAtMs ? stored.key : undefined
   }
@@ -160,12 +160,12 @@ export function createApiKeys({ table, collection, secrets }: ApiKeysDeps): ApiK
     },
 
     authenticate(secret, nowMs) {
-      const key = keyOf(secret, nowMs)
+      const key = findBySecret(secret, nowMs)
       return key && isCaller(key) ? key : undefined
     },
 
     authenticateAlert(secret, nowMs) {
-      const key = keyOf(secret, nowMs)
+      const key = findBySecret(secret, nowMs)
       return key?.alert && { ...key, alert: key.alert }
     },
 

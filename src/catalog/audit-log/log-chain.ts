@@ -22,7 +22,7 @@ export interface Verification {
 
 export interface LogChain {
   /** The hash includes the stamp, so that swapping two entries' stamps is detected. */
-  hashOf(record: RegisterRecord): string
+  hashRecord(record: RegisterRecord): string
   /** Verifies all entries. A full log may have dropped part of its oldest write, so gaps there are allowed. */
   verify(records: readonly RegisterRecord[], isFull: boolean): Steps<Verification>
 }
@@ -60,7 +60,7 @@ export function createLogChain({ sha256, read }: LogChainDeps): LogChain {
   }
 
   return {
-    hashOf: hashRecord,
+    hashRecord,
     *verify(records, isFull) {
       const hashes = new Set<string>()
       const links: Link[] = []

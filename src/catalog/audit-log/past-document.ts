@@ -38,16 +38,16 @@ export function* resourcesAt(deps: PastDocumentDeps, atMs: number, asked?: reado
     }),
   )
   const changes = new Map<string, Changed>()
-  const changedIn = (namespace: string) =>
+  const getChanges = (namespace: string) =>
     changes.getOrInsertComputed(namespace, () => ({ flag: new Set(), segment: new Set() }))
   for (const { namespace, kind, key } of log.changedSince(atMs + 1)) {
-    if (kind === 'flag' || kind === 'segment') changedIn(namespace)[kind].add(key)
+    if (kind === 'flag' || kind === 'segment') getChanges(namespace)[kind].add(key)
     yield
   }
   const all: Resources[] = []
   for (const namespace of asked ?? [...new Set([...current.keys(), ...changes.keys()])].sort()) {
     const { flags = [], segments = [], startingOff = [] } = current.get(namespace) ?? {}
-    const changed = changedIn(namespace)
+    const changed = getChanges(namespace)
     const past = createRuleset()
     past.apply(environmentsAt(deps, namespace, atMs))
     // Created environments add settings to all flags.

@@ -20,7 +20,7 @@ import { overridingStops } from './past-stops.ts'
 export interface PastDeps<F extends FlagDefinition & Stored, S extends SegmentDefinition & Stored> {
   readonly flags: ResourceModel<FlagDefinition, F>
   readonly segments: ResourceModel<SegmentDefinition, S>
-  readonly log: Pick<ChangeLog, 'history' | 'entriesOf' | 'definitionBefore' | 'completeSinceMs' | 'environments'>
+  readonly log: Pick<ChangeLog, 'history' | 'readEntries' | 'definitionBefore' | 'completeSinceMs' | 'environments'>
   /** The current flags and segments. */
   readonly ruleset: Pick<Ruleset, 'namespaces' | 'startingOff'>
   readonly collection: Pick<Collection, 'get'>
@@ -102,7 +102,7 @@ export function* registersAt<D, T extends D & Stored>(
   const current = new Map((stored ? model.registerKeys(stored) : []).map((name) => [name, collection.get(name)]))
   const generation = model.generation(namespace, key)
   const history: LogEntry[] = []
-  for (const entry of log.entriesOf(namespace, model.kind, key)) {
+  for (const entry of log.readEntries(namespace, model.kind, key)) {
     history.push(entry)
     yield
   }

@@ -40,15 +40,15 @@ export async function* savedLines(
   read: (record: RegisterRecord) => LogEntry | undefined,
   yieldEvery: YieldEvery,
 ): AsyncIterable<string> {
-  const markOf = (index: number) => (index === 0 ? beginning : '') + (index === records.length - 1 ? end : '')
+  const formatMark = (index: number) => (index === 0 ? beginning : '') + (index === records.length - 1 ? end : '')
   const count = countMark(records.length)
-  const lineOf = (record: RegisterRecord, index: number) =>
-    `{${markOf(index)}${JSON.stringify({ ...read(record), ...toEvidence(record) }).slice(1, -1)}${count}}\n`
+  const formatLine = (record: RegisterRecord, index: number) =>
+    `{${formatMark(index)}${JSON.stringify({ ...read(record), ...toEvidence(record) }).slice(1, -1)}${count}}\n`
   let at = 0
   function* nextPart(): Steps<string> {
     let part = ''
     for (; at < records.length && part.length < partCharacters; at++) {
-      part += lineOf(records[at] as RegisterRecord, at)
+      part += formatLine(records[at] as RegisterRecord, at)
       yield
     }
     return part

@@ -10,7 +10,7 @@ import type { LogEntry, ResourceKind } from './log-entry.ts'
 import { decodeReplaced } from './replaced-definition.ts'
 
 /** Stamps of the registers of a version of a flag or segment, by the part of their key after the resource's key. */
-export interface MadeOf {
+export interface VersionRegisters {
   /** The current registers, and those that the newest write changed or deleted. */
   readonly parts: PartStamps
   /** The registers that were deleted earlier. */
@@ -20,9 +20,9 @@ export interface MadeOf {
 /** Reconstructs versions from the audit log. */
 export interface VersionFinder {
   /** Returns the registers of a version, or undefined if the log does not contain them. */
-  madeOf(namespace: string, kind: ResourceKind, key: string, version: string): MadeOf | undefined
+  findRegisters(namespace: string, kind: ResourceKind, key: string, version: string): VersionRegisters | undefined
   /** Returns the definition with this version, or null if the log no longer has all of its entries. */
-  definitionOf(namespace: string, kind: ResourceKind, key: string, version: string): unknown
+  findDefinition(namespace: string, kind: ResourceKind, key: string, version: string): unknown
   /** Returns the definition before the entry, or null if there was none or the log does not have it. */
   definitionBefore(entry: LogEntry): unknown
 }
@@ -45,21 +45,21 @@ export function createVersionFinder(
     const { namespace, kind, key, before } = entry
     if (before === null) return null
     const records = recordsAbout(loggedResource(namespace, kind, key))
-    const entryOf = (version: string) => {
+    const findEntry = (version: string) => {
       const record = records.find(({ stamp }) => stamp === version)
       return record && read(record)
     }
     // Views of the log change the definitions of their entries, and add entries for scheduled changes.
-    const stored = entryOf(entry.version)
+    const stored = findEntry(entry.version)
     if (stored?.replaced && stored.before === before) return decodeReplaced(stored.replaced, stored.after) ?? null
-    const author = entryOf(before)
-    return (author ? author.after : mergedFlag(entry, entryOf)) ?? null
+    const author = findEntry(before)
+    return (author ? author.after : mergedFlag(entry, findEntry)) ?? null
   }
 
   return {
     definitionBefore,
 
-    madeOf(namespace, kind, key, version) {
+    findRegisters(namespace, kind, key, version) {
       for (const { life, ...entry } of entriesSince(loggedResource(namespace, kind, key), version)) {
         const { parts = {}, gone = {} } = life ?? {}
         if (entry.version === version) {
@@ -71,7 +71,7 @@ export function createVersionFinder(
       return undefined
     },
 
-    definitionOf(namespace, kind, key, version) {
+    findDefinition(namespace, kind, key, version) {
       const entries = entriesSince(loggedResource(namespace, kind, key), version)
       const author = entries.find((entry) => entry.version === version)
       const successor = entries.find((entry) => entry.before === version)
@@ -83,11 +83,11 @@ export function createVersionFinder(
 /** Returns the result of concurrent writes that the entry replaced. Undefined if the log lacks one of them. */
 function mergedFlag(
   { namespace, key, life }: LogEntry,
-  entryOf: (stamp: string) => LogEntry | undefined,
+  findEntry: (stamp: string) => LogEntry | undefined,
 ): FlagDefinition | undefined {
   const ruleset = createRuleset()
   for (const [name, stamp] of Object.entries(life?.parts ?? {})) {
-    const author = entryOf(stamp)
+    const author = findEntry(stamp)
     if (!author?.after) return undefined
     const definition = { ...(author.after as FlagDefinition), namespace, key }
     const written = splitFlag(definition, author.life ?? { birth: '', ended: '' })

@@ -16,16 +16,16 @@ export function findNewKeys(
   bodies: readonly unknown[],
   namespace: string,
 ): Map<number, NewKey> {
-  const idOf = (body: unknown, key: unknown) => resourceKey('flag', readNamespace(body) ?? namespace, String(key))
+  const toFlagId = (body: unknown, key: unknown) => resourceKey('flag', readNamespace(body) ?? namespace, String(key))
   const found = new Map<number, NewKey>()
   let taken: Set<string> | undefined
   for (const [index, body] of bodies.entries()) {
     if (!isObject(body)) continue
     const key = findNewKey(ruleset, readNamespace(body) ?? namespace, body.key, body)
     if (key === undefined) continue
-    taken ??= new Set(bodies.filter(isObject).map((one) => idOf(one, one.key)))
-    if (!taken.has(idOf(body, key))) found.set(index, { former: String(body.key), body: { ...body, key } })
-    taken.add(idOf(body, key))
+    taken ??= new Set(bodies.filter(isObject).map((one) => toFlagId(one, one.key)))
+    if (!taken.has(toFlagId(body, key))) found.set(index, { former: String(body.key), body: { ...body, key } })
+    taken.add(toFlagId(body, key))
   }
   return found
 }

@@ -13,7 +13,7 @@ import type { ResourceChange, Revision } from '../model/resource-change.ts'
 import { namedByPatch, namedByRequest, removesVariation, resolveEnvironment } from '../writes/declared-environments.ts'
 import { type FlagStore, followRename } from '../writes/flag-store.ts'
 import { parseForkKey } from '../writes/links/fork-keys.ts'
-import { type IntentOf, intentOfPatch } from '../writes/stops/intent.ts'
+import { type GetIntent, intentOfPatch } from '../writes/stops/intent.ts'
 import type { ApplyBatch, BatchWritten } from '../writes/types.ts'
 import type { WriteOptions } from '../writes/write-options.ts'
 
@@ -37,7 +37,7 @@ type Scope = WriteOptions & { readonly namespace: string }
 
 interface Edits {
   readonly patches: Patches
-  readonly intentOf: IntentOf
+  readonly getIntent: GetIntent
   readonly copy?: (flag: FlagDefinition) => FlagDefinition
 }
 
@@ -51,7 +51,7 @@ export async function patchFlags(
   const environment = resolveEnvironment(ruleset, options, Object.values(sent))
   const scope = { ...options, namespace, environment }
   const current = byCurrentKeys(ruleset, scope, sent)
-  const { patches, intentOf, copy } =
+  const { patches, getIntent, copy } =
     from === undefined
       ? await yieldEvery(planPatches(ruleset, scope, current))
       : planCopy(ruleset, scope, current, from)
@@ -69,7 +69,7 @@ export async function patchFlags(
     }
     return { kind: 'flag', namespace, key, revise }
   })
-  const written = await applyBatch(revisions, { ...options, intentOf, change: 'updated' })
+  const written = await applyBatch(revisions, { ...options, getIntent, change: 'updated' })
   if (from !== undefined)
     warnings.push(...written.changes.flatMap((change) => warnOfCopiedForks(change, from, environment)))
   return { ...written, value: { ...written.value, warnings: [...warnings, ...(written.value.warnings ?? [])] } }
@@ -89,13 +89,13 @@ function byCurrentKeys(ruleset: Ruleset, scope: Scope, sent: FlagPatches['patche
 function* planPatches(ruleset: Ruleset, scope: Scope, patches: Patches): Steps<Edits> {
   // The flags that depend on a renamed variation change in the same request.
   const changesVariations = patches.values().some(removesVariation)
-  const intents = new Map<string, ReturnType<IntentOf>>()
+  const intents = new Map<string, ReturnType<GetIntent>>()
   for (const [key, sent] of patches) {
     const patch = patchIn(scope.environment, sent ?? {})
     intents.set(key, { ...intentOfPatch(patch, scope), named: namedByPatch(ruleset, scope, patch, changesVariations) })
     yield
   }
-  return { patches, intentOf: ({ key }) => intents.get(key) }
+  return { patches, getIntent: ({ key }) => intents.get(key) }
 }
 
 function planCopy(ruleset: Ruleset, scope: Scope, selected: Patches, from: string): Edits {
@@ -113,7 +113,7 @@ function planCopy(ruleset: Ruleset, scope: Scope, selected: Patches, from: strin
   const allFlags = () => ruleset.flags(namespace).filter((flag) => !renamedTo(flag))
   return {
     patches: selected.size > 0 ? selected : new Map(allFlags().map(({ key }) => [key, {}])),
-    intentOf: () => ({ named }),
+    getIntent: () => ({ named }),
     copy: (flag) => copyToEnvironment(flag, from, to, isNew),
   }
 }

@@ -71,7 +71,7 @@ export async function renameFlag(
     ...withoutPreconditions(options),
     change: 'updated',
     reason: renameReason(key, options.reason),
-    intentOf: (changed) => ({
+    getIntent: (changed) => ({
       named: 'new-key',
       ...(changed.key === to && { takesStopsOf: [key], decide: () => 'keep' }),
     }),

@@ -59,8 +59,8 @@ export class StopSettler {
     if (stop && isOverridden()) {
       const reason = `A concurrent write would have turned the flag on. It stays off, because ${withoutAuthor(stop)}.`
       const revise = (stored: object | undefined) => (isOverridden() ? stored : undefined)
-      const intentOf = () => ({ repairs: true })
-      await applyBatch([{ kind: 'flag', namespace, key, revise }], { ...options, reason, change: 'updated', intentOf })
+      const getIntent = () => ({ repairs: true })
+      await applyBatch([{ kind: 'flag', namespace, key, revise }], { ...options, reason, change: 'updated', getIntent })
     }
     const tombstones = this.#obsolete(namespace, key).map((obsolete) => stopRegister(obsolete, null))
     if (tombstones.length > 0) await writes.write(tombstones, options)
@@ -118,7 +118,7 @@ export class StopSettler {
       ...options,
       change: 'updated',
       reason: `${key} is a former key of ${current}${stop ? `, and ${withoutAuthor(stop)}` : ''}.`,
-      intentOf: () => ({ takesStopsOf: [key], decide: (other) => (other.key === key ? 'keep' : undefined) }),
+      getIntent: () => ({ takesStopsOf: [key], decide: (other) => (other.key === key ? 'keep' : undefined) }),
     })
   }
 

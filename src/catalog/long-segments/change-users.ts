@@ -60,8 +60,8 @@ async function changeParts(
   options: WriteOptions,
 ): Promise<ChangedUsers> {
   const read = (name: string) => ruleset.segment(namespace, name)
-  const versionOf = () => ruleset.segmentVersion(namespace, key) as string
-  checkPreconditions({ kind: 'segment', key, before: { version: versionOf() } }, options)
+  const readVersion = () => ruleset.segmentVersion(namespace, key) as string
+  checkPreconditions({ kind: 'segment', key, before: { version: readVersion() } }, options)
   const bodies = changedBodies(read(key) as Segment, read, change)
   const revisions = [...bodies].map(
     ([name, body]): Revision => ({ kind: 'segment', namespace, key: name, revise: () => body }),
@@ -75,7 +75,7 @@ async function changeParts(
     return part && { ...part, included: [] }
   }
   const { included: _, ...rest } = joinParts(stored, withoutUsers)
-  const value = { ...rest, version: versionOf() }
+  const value = { ...rest, version: readVersion() }
   return {
     value,
     created: false,

@@ -100,7 +100,7 @@ export function withWholeEntries(log: LogReader, stored: StoredSegments): LogRea
     if (entry.kind !== 'segment') return entry
     const key = findOwner(entry, stored)
     for (let index = -1, one = key; one !== entry.key; one = partKeyOf(key, ++index))
-      if (log.registerOf({ ...entry, key: one })) return undefined
+      if (log.findRegister({ ...entry, key: one })) return undefined
     return wholeEntry(entry, key)
   }
 
@@ -110,7 +110,7 @@ export function withWholeEntries(log: LogReader, stored: StoredSegments): LogRea
     const found: LogEntry[] = []
     for (let index = -1, one = key; ; one = partKeyOf(key, ++index)) {
       yield
-      const register = log.registerOf({ ...write, key: one })
+      const register = log.findRegister({ ...write, key: one })
       const entry = register === undefined ? undefined : log.entry(register)
       if (entry) found.push(entry)
       else if (index >= 0 && !stored.get(namespace, one) && stored.history(namespace, one, 1).length === 0) return found

@@ -37,16 +37,16 @@ export class ChangeSummary {
 
   /** Counts the changes, one per step. `named` are the flags and segments of the request, which can be unchanged. */
   *count(named: readonly Resource[]): Generator<undefined, BatchReport> {
-    const idOf = (one: Resource) => resourceKey(one.kind, one.namespace, this.#keyOf(one))
+    const toResourceId = (one: Resource) => resourceKey(one.kind, one.namespace, this.#resolveKey(one))
     const counts = { created: 0, updated: 0, unchanged: 0, deleted: 0 }
     const counted = new Set<string>()
     for (const change of this.#wholeChanges()) {
       yield
       if (recordsOnly(change)) continue
-      counted.add(idOf(change))
+      counted.add(toResourceId(change))
       counts[change.before === null ? 'created' : change.after === null ? 'deleted' : 'updated']++
     }
-    for (const id of named.values().map(idOf)) {
+    for (const id of named.values().map(toResourceId)) {
       if (!counted.has(id)) counts.unchanged++
       counted.add(id)
       yield
@@ -58,7 +58,7 @@ export class ChangeSummary {
     const found = new Set<string>()
     for (const change of this.#changes.values()) {
       const { kind, namespace } = change
-      const key = this.#keyOf(change)
+      const key = this.#resolveKey(change)
       const id = resourceKey(kind, namespace, key)
       if (found.has(id)) continue
       found.add(id)
@@ -67,7 +67,7 @@ export class ChangeSummary {
     }
   }
 
-  #keyOf({ kind, namespace, key }: Resource): string {
+  #resolveKey({ kind, namespace, key }: Resource): string {
     if (kind === 'flag') return key
     return findWholeKey(key, (one) => this.#find(namespace, one) ?? this.#stored(namespace, one))
   }

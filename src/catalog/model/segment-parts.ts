@@ -89,9 +89,9 @@ export function identifyUnchangedParts(
 ): (change: StoredChange) => string | undefined {
   const written = new Map(changes.map((one) => [resourceKey('segment', one.namespace, one.key), one]))
   return ({ namespace, key }) => {
-    const changeOf = (name: string) => written.get(resourceKey('segment', namespace, name))
+    const findChange = (name: string) => written.get(resourceKey('segment', namespace, name))
     const read = (name: string) => {
-      const change = changeOf(name)
+      const change = findChange(name)
       return (change ? (change.after ?? undefined) : stored(namespace, name)) as Segment | undefined
     }
     const whole = findWholeKey(key, read)
@@ -99,7 +99,7 @@ export function identifyUnchangedParts(
     if (parts.length === 0) return undefined
     const stamps = [whole, ...parts].flatMap((name) => {
       const part = read(name)
-      return part ? [[name, changeOf(name) ? '' : part.version] as const] : []
+      return part ? [[name, findChange(name) ? '' : part.version] as const] : []
     })
     return digestOf(stamps)
   }

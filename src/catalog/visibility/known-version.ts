@@ -5,7 +5,7 @@ import type { ChangeLog } from '../audit-log/change-log.ts'
 
 interface KnownVersionDeps {
   readonly ruleset: Pick<Ruleset, 'flag' | 'generation' | 'segment' | 'segmentVersion'>
-  readonly log: Pick<ChangeLog, 'madeOf' | 'registerOf'>
+  readonly log: Pick<ChangeLog, 'findRegisters' | 'findRegister'>
 }
 
 /**
@@ -26,7 +26,7 @@ function hasSegmentVersion(
   if (newest === undefined || newest === version) return newest === version
   const stamp = stampIn(version)
   const stored = [key, ...partKeysOf({ ...ruleset.segment(namespace, key), key })]
-  const isLogged = stored.some((name) => log.registerOf({ namespace, kind: 'segment', key: name, version: stamp }))
+  const isLogged = stored.some((name) => log.findRegister({ namespace, kind: 'segment', key: name, version: stamp }))
   // With the same newest write, another version can lack an older one.
   return isLogged && isOlder(version, newest)
 }
@@ -39,7 +39,7 @@ function hasFlagVersion({ ruleset, log }: KnownVersionDeps, namespace: string, k
   if (newest < stampIn(version)) return false
   // The prefix of a stamp accepts any later write.
   if (version.length < stampDigits) return true
-  const wanted = log.madeOf(namespace, 'flag', key, version)
+  const wanted = log.findRegisters(namespace, 'flag', key, version)
   if (!wanted) return false
   const isAsNew = ([name, stamp]: [string, string]) => (stored[name] ?? '') >= stamp
   // A flag lists only recent deletions, but the deletion of the newest write must have been here.

@@ -45,12 +45,12 @@ export class OutdatedResources {
       else if (!this.#registers.has(key)) added.add(key)
     }
     for (const key of added) this.#registers.add(key)
-    return this.#resourcesOf(added)
+    return this.#listResources(added)
   }
 
   /** Sorted by namespace and key. */
   list(): OutdatedResource[] {
-    return this.#resourcesOf(this.#registers)
+    return this.#listResources(this.#registers)
   }
 
   /** Returns the values that the ruleset serves for unreadable registers. Rulesets in other threads load them first. */
@@ -64,7 +64,7 @@ export class OutdatedResources {
     })
   }
 
-  #resourcesOf(registerKeys: ReadonlySet<string>): OutdatedResource[] {
+  #listResources(registerKeys: ReadonlySet<string>): OutdatedResource[] {
     const resources = new Map<string, OutdatedResource>()
     for (const registerKey of [...registerKeys].sort()) {
       const name = parseRegisterKey(registerKey)

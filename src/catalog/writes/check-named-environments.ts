@@ -33,7 +33,7 @@ export function* checkNamedEnvironments(write: PendingWrite): Iterable<Finding |
   const losses = flags.flatMap(findVariationLoss)
   const deleted = new Set(write.changes.filter(({ after }) => !after).map(resourceId))
   for (const change of flags) {
-    const named = write.options.intentOf?.(change)?.named ?? nothingNamed
+    const named = write.options.getIntent?.(change)?.named ?? nothingNamed
     if (typeof named !== 'string') yield* findUnnamed(write, change, named, { losses, deleted })
     yield
   }
@@ -56,9 +56,9 @@ function findUnnamed(
   const reject = (paths: readonly string[], message: string) => [
     { change, faults: paths.map((path) => ({ path, message })) },
   ]
-  const pathOf = (name: string) => joinPath('environments', name)
+  const toPath = (name: string) => joinPath('environments', name)
   const unknown = named.environments.filter((name) => ruleset.environment(namespace, name) !== name)
-  if (unknown.length > 0) return reject(unknown.map(pathOf), `does not exist. Create it, or use ${known()}`)
+  if (unknown.length > 0) return reject(unknown.map(toPath), `does not exist. Create it, or use ${known()}`)
   if (!change.before || renamedTo(change.before) !== undefined) return []
 
   const after = change.after as FlagDefinition
@@ -87,7 +87,7 @@ function findUnnamed(
       ...declared.filter((name) => !sameJson(servedSettings(before, name), servedSettings(result, name))),
     ]),
   ]
-  if (changing.length > 0) return reject(changing.map(pathOf), 'is missing, but would change. Add its settings')
+  if (changing.length > 0) return reject(changing.map(toPath), 'is missing, but would change. Add its settings')
 
   const topLevel = named.followsVariations
     ? Object.entries(findReplacedTargeting(before, after, defaultEnvironment))

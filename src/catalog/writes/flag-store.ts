@@ -116,7 +116,7 @@ export function followRename(
 
 /** Alerts and automation state their own intent. Everyone else's follows from the request. */
 function withIntent(options: WriteOptions, intent: SwitchIntent): WriteOptions {
-  return { ...options, intentOf: options.intentOf ?? (() => intent) }
+  return { ...options, getIntent: options.getIntent ?? (() => intent) }
 }
 
 function defining(body: unknown, options: WriteOptions): WriteOptions {

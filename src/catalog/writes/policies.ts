@@ -55,8 +55,8 @@ export type WritePolicy = RejectionPolicy | DefinitionPolicy | DefaultsPolicy | 
 /** A change, with the environments in which its author has asked to turn the flag off. */
 export type RequestedChange = ResourceChange & Pick<SwitchIntent, 'turnsOff'>
 
-export function withSwitchOffs(change: ResourceChange, { intentOf }: WriteOptions): RequestedChange {
-  return { ...change, turnsOff: (change.kind === 'flag' && intentOf?.(change)?.turnsOff) || [] }
+export function withSwitchOffs(change: ResourceChange, { getIntent }: WriteOptions): RequestedChange {
+  return { ...change, turnsOff: (change.kind === 'flag' && getIntent?.(change)?.turnsOff) || [] }
 }
 
 type Affected = readonly (readonly [EnvironmentPolicy, readonly Restriction[]])[]
@@ -156,7 +156,7 @@ export class WritePolicies {
     policy: Pick<EnvironmentPolicy<Own>, 'restrictions'>,
   ): (change: RequestedChange) => readonly Own[] {
     const used = new Map<Own, ReadonlySet<string>>()
-    const isUsedIn = (place: Own) => (segment: string) => {
+    const createUsageTest = (place: Own) => (segment: string) => {
       const found = used.get(place) ?? findUsedSegments(this.#definitions, place.namespace, place.environment)
       used.set(place, found)
       return found.has(segment)
@@ -164,7 +164,7 @@ export class WritePolicies {
     return (change) =>
       policy
         .restrictions(change.namespace)
-        .filter((one) => affects(change, one.environment, isUsedIn(one), change.turnsOff, this.#wallMs()))
+        .filter((one) => affects(change, one.environment, createUsageTest(one), change.turnsOff, this.#wallMs()))
         .filter((one) => !onlyPauses(change, one.environment, this.#wallMs()))
   }
 
@@ -204,6 +204,6 @@ export class WritePolicies {
 
 /** Returns the affected policies. Rejections come first, so that a change that must fail is not proposed. */
 function rejectionsFirst(affected: Affected): Affected {
-  const rankOf = ([, own]: Affected[number]) => Number(own.some(({ approvals }) => approvals !== undefined))
-  return affected.filter(([, own]) => own.length > 0).sort((a, b) => rankOf(a) - rankOf(b))
+  const rankAffected = ([, own]: Affected[number]) => Number(own.some(({ approvals }) => approvals !== undefined))
+  return affected.filter(([, own]) => own.length > 0).sort((a, b) => rankAffected(a) - rankAffected(b))
 }

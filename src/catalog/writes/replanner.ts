@@ -35,7 +35,7 @@ export class Replanner {
       this.#attempts.add(attempt)
       try {
         if (flags.size > 0) await this.#waitInLine(attempt)
-        return await work(this.#claimFor(attempt))
+        return await work(this.#buildClaim(attempt))
       } catch (error) {
         if (!(error instanceof PlanOutdated)) throw error
       } finally {
@@ -59,7 +59,7 @@ export class Replanner {
     await Promise.all(earlier)
   }
 
-  #claimFor(attempt: Attempt): Claim {
+  #buildClaim(attempt: Attempt): Claim {
     const endedBefore = this.#endCount
     return (flags, registers = []) => {
       const added = [...flags].filter((flag) => !attempt.flags.has(flag))

@@ -12,7 +12,7 @@ import { checks } from './checks.ts'
 import { SegmentLinker } from './links/segment-linker.ts'
 import { type Definitions, type Finding, type PendingWrite, resourceId, untouched, within } from './pending-write.ts'
 import type { WritePolicies } from './policies.ts'
-import type { IntentOf } from './stops/intent.ts'
+import type { GetIntent } from './stops/intent.ts'
 import type { WriteOptions } from './write-options.ts'
 
 export interface WriteCheckerDeps {
@@ -87,7 +87,7 @@ export class WriteChecker {
   /** Returns everything that `checkWrite` and the quota would object to, limited to what the caller may see. */
   preview<D>(
     requested: ResourceChange,
-    registersOf: (after: D) => readonly RegisterChange[],
+    toRegisters: (after: D) => readonly RegisterChange[],
     options: WriteOptions,
   ): Preview<D> {
     const { permissions } = options
@@ -95,7 +95,7 @@ export class WriteChecker {
     const accepted = findings.filter(({ faults }) => faults.length === 0)
     const result = adjusted(change, accepted, linker)
     const after = result.after as D
-    const { warnings, approvals } = runAtOnce(this.forecast([result], registersOf(after), options))
+    const { warnings, approvals } = runAtOnce(this.forecast([result], toRegisters(after), options))
     const isSeen = ({ path }: InputIssue) => permissions.seesPath(path)
     return {
       adjusted: result === requested ? undefined : after,
@@ -185,12 +185,12 @@ export class WriteChecker {
     const dependents = yield* linker.linkDependents()
     const changes = [...(yield* mapInSteps(requested, (change) => linker.link(change))), ...dependents]
     const dependentIds = new Set(dependents.map(resourceId))
-    const intentOf: IntentOf = (flag) =>
-      dependentIds.has(resourceId({ ...flag, kind: 'flag' })) ? { named: 'override' } : options.intentOf?.(flag)
+    const getIntent: GetIntent = (flag) =>
+      dependentIds.has(resourceId({ ...flag, kind: 'flag' })) ? { named: 'override' } : options.getIntent?.(flag)
     const others = untouched(staying, new Set(changes.map(resourceId)))
     const write: PendingWrite = {
       changes,
-      options: dependents.length > 0 ? { ...options, intentOf } : options,
+      options: dependents.length > 0 ? { ...options, getIntent } : options,
       isSingle: false,
       stored,
       others,

@@ -1,7 +1,7 @@
 import type { Actor, Approval } from '../audit-log/log-entry.ts'
 import type { Permissions } from '../audit-log/permissions.ts'
 import type { Arrival } from './arrivals.ts'
-import type { IntentOf } from './stops/intent.ts'
+import type { GetIntent } from './stops/intent.ts'
 import type { WriteKind } from './write-kinds.ts'
 import type { WriteSlot } from './write-slot.ts'
 
@@ -66,7 +66,7 @@ export interface WriteRequest {
 export interface WriteOptions extends WriteRequest {
   readonly slot: WriteSlot
   /** Without it, a batch names no environment and ends no held stop. Single writes derive it from their body. */
-  readonly intentOf?: IntentOf | undefined
+  readonly getIntent?: GetIntent | undefined
 }
 
 /** Milliseconds from the start of a write until it was on disk. */

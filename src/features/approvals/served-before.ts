@@ -8,9 +8,9 @@ import type { ResourceChange } from '../../catalog/model/resource-change.ts'
 import { withoutProvenance } from '../../catalog/model/resource-change.ts'
 import { findWholeKey, joinParts } from '../../catalog/model/segment-parts.ts'
 import {
+  canBeEnabled,
   type Definitions,
   findUsedSegments,
-  isOnIn,
   listNestedSegments,
 } from '../../catalog/writes/protected-effects.ts'
 import { defaultEnvironment, pickTargeting, settingsIn } from '../../evaluation/model/effective-settings.ts'
@@ -72,8 +72,8 @@ export class ServedBefore {
     const names = this.#proposal.environments.filter((one) => one.namespace === namespace).map((one) => one.environment)
     const isDefault = (name: string) => Number(name === defaultEnvironment)
     // Other environments can inherit the settings of `default`.
-    const ordered = names.toSorted((a, b) => isDefault(b) - isDefault(a)).filter((name) => isOnIn(after, name))
-    const turnedOn = ordered.filter((name) => !isOnIn(before, name))
+    const ordered = names.toSorted((a, b) => isDefault(b) - isDefault(a)).filter((name) => canBeEnabled(after, name))
+    const turnedOn = ordered.filter((name) => !canBeEnabled(before, name))
     if (turnedOn.length === 0) return change
     const history = this.#deps.log.history(namespace, 'flag', key, searchedEntriesMax)
     const found = turnedOn.map((name) => ({ name, served: lastServed(history, name) }))
@@ -141,7 +141,7 @@ export class ServedBefore {
 function lastServed(history: readonly LogEntry[], environment: string): Served | undefined {
   const changes = history.filter(({ registers }) => registers.length > 0)
   const index = changes.findIndex(
-    ({ after }) => isObject(after) && isOnIn(after as unknown as FlagDefinition, environment),
+    ({ after }) => isObject(after) && canBeEnabled(after as unknown as FlagDefinition, environment),
   )
   const entry = changes[index]
   return entry && { flag: entry.after as FlagDefinition, until: changes[index - 1]?.version ?? '' }

@@ -1,6 +1,6 @@
 import { isObject } from '../../base/is-object.ts'
 import type { Catalog } from '../../catalog/ports.ts'
-import { collectSettings, isOnIn } from '../../catalog/writes/protected-effects.ts'
+import { canBeEnabled, collectSettings } from '../../catalog/writes/protected-effects.ts'
 import type { FlagDefinition } from '../../evaluation/model/model.ts'
 import { sameJson } from '../../evaluation/model/values/same-json.ts'
 import { stampDigits, stampIn } from '../../evaluation/model/version-order.ts'
@@ -41,7 +41,7 @@ export function unseenMerges(
             isObject(after) && sameJson(collectSettings(after as unknown as FlagDefinition, environment), settings),
         )
       return places.flatMap(({ environment }) =>
-        flag && isOnIn(flag, environment) && !isSeen(collectSettings(flag, environment), environment)
+        flag && canBeEnabled(flag, environment) && !isSeen(collectSettings(flag, environment), environment)
           ? [{ namespace, key, environment }]
           : [],
       )

@@ -13,7 +13,7 @@ import type { Ruleset } from '../../evaluation/ruleset/ruleset.ts'
 import type { FindOrigin } from './model/comparison.ts'
 import { storedOrigin } from './model/comparison.ts'
 
-type Log = Pick<ChangeLog, 'entriesOf'>
+type Log = Pick<ChangeLog, 'readEntries'>
 
 /**
  * A rename rewrites all registers under a new key. The returned function looks up the earlier key and writes in the
@@ -51,7 +51,7 @@ function renamesOf(
   log: Log,
 ): readonly Rename[] {
   const find = (name: string, matches: (entry: LogEntry) => boolean) =>
-    Iterator.from(log.entriesOf(namespace, 'flag', name)).find(matches)
+    Iterator.from(log.readEntries(namespace, 'flag', name)).find(matches)
   const birth = find(key, ({ version }) => stampToWallMs(version) >= Date.parse(createdAt))
   const formerKey = formerKeyIn(birth?.reason)
   if (!birth || formerKey === undefined) return []

@@ -4,7 +4,7 @@ import { nodeTime } from '../../base/node-time.ts'
 import { allNamespaces } from '../../base/register-keys.ts'
 import { abbreviateList } from '../../base/text/list-text.ts'
 import { namespaceOfSetting, requireEnvironment } from '../../catalog/writes/declared-environments.ts'
-import { isOnIn } from '../../catalog/writes/protected-effects.ts'
+import { canBeEnabled } from '../../catalog/writes/protected-effects.ts'
 import { formatInstant } from '../../evaluation/compile/time/instant.ts'
 import type { Flag } from '../../evaluation/model/model.ts'
 import { stepsMs } from '../../evaluation/model/served.ts'
@@ -141,7 +141,7 @@ function plannedSteps(flags: readonly Flag[], { environment, from, until }: Free
   const fromMs = Date.parse(from)
   const untilMs = Date.parse(until)
   const found = flags.flatMap((flag) => {
-    if (!isOnIn(flag, environment)) return []
+    if (!canBeEnabled(flag, environment)) return []
     return stepsMs(flag, environment)
       .filter((atMs) => fromMs <= atMs && atMs < untilMs)
       .map((atMs) => `${encodeURI(flag.key)} at ${formatInstant(atMs)}`)

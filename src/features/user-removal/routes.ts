@@ -93,7 +93,7 @@ export function removalRoute(
           const revision = revisionOf(kind, resource)
           if (revision.revise(withoutProvenance(resource))) revisions.push(revision)
         })
-        return catalog.applyBatch(revisions, { ...options, change: 'updated', intentOf: () => ({ named: 'user' }) })
+        return catalog.applyBatch(revisions, { ...options, change: 'updated', getIntent: () => ({ named: 'user' }) })
       })
       const places = [...found.values()].flat()
       const readable = findReadPermissions(request) ?? permissions

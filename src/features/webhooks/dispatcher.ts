@@ -211,7 +211,7 @@ function shareMarks({ counting, counters, now }: Pick<WebhookDeps, 'counting' | 
 
 interface Undelivered {
   readonly hooks: Pick<Webhooks, 'list'>
-  readonly log: Pick<Catalog['log'], 'search' | 'registerOf' | 'entry' | 'definitionBefore'>
+  readonly log: Pick<Catalog['log'], 'search' | 'findRegister' | 'entry' | 'definitionBefore'>
   readonly deliveries: Deliveries
 }
 
@@ -229,7 +229,7 @@ export async function offerUndelivered({ hooks, log, deliveries }: Undelivered, 
     const query = { fromMs: startedMs - newsMs, toMs: startedMs, limit: entriesAtOnceMax }
     const page = await log.search({ ...query, ...(cursor !== undefined && { cursor }) })
     await forEachYielding(page.entries, (entry) => {
-      if (deliveries.isWaitingFor(entry)) waiting.push(log.registerOf(entry) ?? '')
+      if (deliveries.isWaitingFor(entry)) waiting.push(log.findRegister(entry) ?? '')
       for (const one of scheduledBefore(entry, log.definitionBefore(entry)))
         if (Date.parse(one.at) > query.fromMs && deliveries.isWaitingFor(one)) scheduled.push(one)
     })

@@ -93,10 +93,10 @@ test('the error names the oldest known change, and flags created later do not ex
 function withoutLives({ catalog, rules }: TestNode): PastDeps<Flag, Segment> {
   const { ruleset, flags } = catalog
   const history = () => flags.history(ns, 'f').map(({ life: _, ...entry }) => entry)
-  const entriesOf = () => history().toReversed()
+  const readEntries = () => history().toReversed()
   const log = {
     history,
-    entriesOf,
+    readEntries,
     definitionBefore: catalog.log.definitionBefore,
     completeSinceMs: () => Number.NEGATIVE_INFINITY,
     environments: () => [],

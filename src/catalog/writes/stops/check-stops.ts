@@ -27,10 +27,10 @@ export function* checkStops(write: PendingWrite): Iterable<Finding | undefined> 
     if (change.kind !== 'flag' || !change.after) continue
     const before = change.before as FlagDefinition | null
     const intent = findIntent(write.options, change)
-    const stopsFor = (after: object) => findStops(write.stops, before, after as FlagDefinition, intent)
-    if (stopsFor(change.after).length === 0 && !intent.stop?.held) continue
+    const listStops = (after: object) => findStops(write.stops, before, after as FlagDefinition, intent)
+    if (listStops(change.after).length === 0 && !intent.stop?.held) continue
     // An earlier check may have adjusted the definition.
-    const adjust = (after: object) => applyStops(write, stopsFor(after), before, after as FlagDefinition)
+    const adjust = (after: object) => applyStops(write, listStops(after), before, after as FlagDefinition)
     const { flag, warnings } = adjust(change.after)
     if (flag !== change.after) yield { change, faults: [], adjust: (after) => adjust(after).flag }
     for (const warning of warnings) yield { change, faults: [], warning }
@@ -122,7 +122,7 @@ function failsIfOvertaken(
   stop: FlagStop,
   environment: string,
 ): boolean {
-  const intent = options.intentOf?.(flag)
+  const intent = options.getIntent?.(flag)
   return (
     options.isUnseen !== undefined && intent?.isDirect === true && decideVerdict(intent, stop, environment) === 'end'
   )

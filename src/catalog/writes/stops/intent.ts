@@ -57,18 +57,18 @@ export interface SwitchIntent {
 }
 
 /** Returns the intent for each flag of a write. */
-export type IntentOf = (flag: { readonly namespace: string; readonly key: string }) => SwitchIntent | undefined
+export type GetIntent = (flag: { readonly namespace: string; readonly key: string }) => SwitchIntent | undefined
 
 /** The part of `WriteOptions` that concerns stops. */
 interface RunningWrite {
   readonly slot: WriteSlot
-  readonly intentOf?: IntentOf | undefined
+  readonly getIntent?: GetIntent | undefined
   readonly isUnseen?: ((stopStamp: string) => boolean) | undefined
 }
 
 /** Returns the intent of a write for a flag. Its author cannot have meant to end a stop that came later. */
-export function findIntent(options: RunningWrite, flag: Parameters<IntentOf>[0]): SwitchIntent {
-  const intent = options.intentOf?.(flag)
+export function findIntent(options: RunningWrite, flag: Parameters<GetIntent>[0]): SwitchIntent {
+  const intent = options.getIntent?.(flag)
   return {
     ...intent,
     decide: (stop, environment) => (isLaterStop(options, stop) ? 'keep' : intent?.decide?.(stop, environment)),

@@ -46,7 +46,7 @@ export function createStopPlanner({ ruleset, now, newId, sha256 }: StopPlannerDe
     const intent = findIntent(options, change)
     const target = before && renamedTo(before) === undefined ? renamedTo(after) : undefined
     // A rollback or an import makes the flag a former key. Only a held or later stop may pass to the other flag.
-    if (target !== undefined && !options.intentOf?.({ namespace, key: target })?.takesStopsOf?.includes(key)) {
+    if (target !== undefined && !options.getIntent?.({ namespace, key: target })?.takesStopsOf?.includes(key)) {
       const plain = ruleset.stops(namespace, key).filter((stop) => !stop.held && !isLaterStop(options, stop))
       return { ends: plain, registers: plain.map((stop) => stopRegister(stop, null)) }
     }

@@ -2,7 +2,7 @@ import { z } from 'zod'
 import { FlagsError } from '../../../base/errors.ts'
 import { allNamespaces } from '../../../base/register-keys.ts'
 import { declaredEnvironments } from '../../../catalog/writes/declared-environments.ts'
-import { isOnIn } from '../../../catalog/writes/protected-effects.ts'
+import { canBeEnabled } from '../../../catalog/writes/protected-effects.ts'
 import { defaultEnvironment } from '../../../evaluation/model/effective-settings.ts'
 import { keySchema } from '../../../evaluation/model/schema.ts'
 import { initReport } from '../../../schemas/environments.ts'
@@ -26,7 +26,7 @@ export function initRoute(app: App, { catalog, node }: Pick<RouteServices, 'cata
 
   function planOf(name: string) {
     const flags = environments.inheritingFlags({ namespace: allNamespaces, name })
-    const on = flags.filter((flag) => isOnIn(flag, name)).length
+    const on = flags.filter((flag) => canBeEnabled(flag, name)).length
     return { name, created: !declaredEnvironments(ruleset).includes(name), flags: flags.length, on }
   }
 
