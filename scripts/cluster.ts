@@ -1,5 +1,5 @@
 import { join } from 'node:path'
-import { explain } from '../src/cli/command-error.ts'
+import { explainError } from '../src/cli/command-error.ts'
 import { formatTable } from '../src/cli/output/table.ts'
 import { UsageError } from '../src/config/option-parser.ts'
 import { type ClusterCommand, parseCommand, usage } from './cluster/arguments.ts'
@@ -97,6 +97,6 @@ function showLogs(index: number | null): number {
 try {
   process.exitCode = await run(parseCommand(process.argv.slice(2), env, root))
 } catch (error) {
-  console.error(explain(error))
+  console.error(explainError(error))
   process.exitCode = error instanceof UsageError ? 2 : 1
 }

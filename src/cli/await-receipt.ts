@@ -6,10 +6,10 @@ import { clientName } from '../base/text/client-name.ts'
 import { printable } from '../base/text/printable.ts'
 import type { ApiResponse } from '../schemas/responses.ts'
 import { CommandError, RejectedError } from './command-error.ts'
-import { pathOf, reportTimeoutMs } from './connection/api-client.ts'
+import { buildApiPath, reportTimeoutMs } from './connection/api-client.ts'
 import { readDeclaredEnvironments } from './connection/read-environments.ts'
 import type { Session } from './connection/session.ts'
-import { ago } from './output/ago.ts'
+import { formatAgo } from './output/ago.ts'
 
 type Receipt = ApiResponse<'reach'>
 type ClientList = NonNullable<Receipt['lost' | 'withoutEnvironment']>
@@ -160,7 +160,7 @@ async function read(
   { api, namespace }: Session,
   { key, version, environment, sinceMs, timeoutMs }: Awaited,
 ): Promise<Receipt> {
-  const path = pathOf('flags', key, 'reach')
+  const path = buildApiPath('flags', key, 'reach')
   for (;;) {
     try {
       const leftMs = Math.ceil(sinceMs + timeoutMs - performance.now())
@@ -264,5 +264,5 @@ function nameClients({ count, clients }: ClientList): string {
 function clientText(client: Receipt['waitingFor']['clients'][number]): string {
   const { kind, lastSeenMs, pollsEveryMs } = client
   const polls = pollsEveryMs === undefined ? '' : `, polls every ${Math.round(pollsEveryMs / 1_000)} s`
-  return `${printable(clientName(client))} (${kind}, last seen ${ago(lastSeenMs)}${polls})`
+  return `${printable(clientName(client))} (${kind}, last seen ${formatAgo(lastSeenMs)}${polls})`
 }

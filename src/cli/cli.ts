@@ -1,6 +1,6 @@
 import { type Config, describeConfig, readConfig } from '../config/config.ts'
 import { UsageError } from '../config/option-parser.ts'
-import { CommandError, explain } from './command-error.ts'
+import { CommandError, explainError } from './command-error.ts'
 import { servesNode } from './connection/serves-node.ts'
 import { processTerminal, type Terminal } from './output/terminal.ts'
 
@@ -25,14 +25,14 @@ export async function runCli(
   serve: (config: Config) => Promise<void>,
   terminal: Terminal = processTerminal(),
 ): Promise<number> {
-  const code = await exitCodeOf(terminal, async () => {
+  const code = await runAndReport(terminal, async () => {
     if (!servesNode(argv)) return (await import('./commands.ts')).runCommand(argv, env, terminal)
     const options = argv[0] === 'serve' ? argv.slice(1) : argv
     if (options.includes('--help') || options.includes('-h')) terminal.out(serveHelp)
     else await serve(readConfig(options, env))
     return 0
   })
-  const finished = await exitCodeOf(terminal, async () => {
+  const finished = await runAndReport(terminal, async () => {
     await terminal.finish?.()
     return 0
   })
@@ -40,11 +40,11 @@ export async function runCli(
 }
 
 /** Returns the result of `run`. Explains an error, and returns its exit code. */
-async function exitCodeOf(terminal: Terminal, run: () => Promise<number>): Promise<number> {
+async function runAndReport(terminal: Terminal, run: () => Promise<number>): Promise<number> {
   try {
     return await run()
   } catch (error) {
-    terminal.err(`${explain(error)}\n`)
+    terminal.err(`${explainError(error)}\n`)
     if (error instanceof UsageError) return 2
     return error instanceof CommandError ? error.exitCode : 1
   }

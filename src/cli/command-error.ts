@@ -47,7 +47,7 @@ export class RejectedError extends CommandError {
   }
 }
 /** Formats an error for the user. Unexpected errors keep their stack trace. */
-export function explain(error: unknown): string {
+export function explainError(error: unknown): string {
   if (error instanceof CommandError || error instanceof UsageError || error instanceof FlagsError)
     return error.message.split('\n').map(printable).join('\n')
   if (!(error instanceof Error)) return String(error)

@@ -1,6 +1,6 @@
 import type { Command } from 'commander'
 import type { Flag } from '../evaluation/model/model.ts'
-import { environmentNames } from './connection/read-environments.ts'
+import { readEnvironmentNames } from './connection/read-environments.ts'
 import type { Session } from './connection/session.ts'
 
 /** Bash has this function only with the package bash-completion. */
@@ -49,8 +49,8 @@ const offeredMax = '1000'
 async function addNames(program: Command, words: readonly string[], open: () => Promise<Session>): Promise<void> {
   const [before, last = ''] = words.slice(-2)
   if (before === '-e' || before === '--environment') {
-    const names = await environmentNames(await open())
-    for (const { options } of commandsOf(program))
+    const names = await readEnvironmentNames(await open())
+    for (const { options } of listCommands(program))
       options.find(({ long }) => long === '--environment')?.choices([...names])
     return
   }
@@ -59,12 +59,12 @@ async function addNames(program: Command, words: readonly string[], open: () => 
   const { api, namespace } = await open()
   const query = { namespace, prefix: last, limit: offeredMax }
   const { flags } = (await api.request({ method: 'GET', path: '/flags', query })) as { readonly flags: readonly Flag[] }
-  for (const command of commandsOf(program))
+  for (const command of listCommands(program))
     if (!otherKeys.has(command.name()))
       for (const argument of command.registeredArguments)
         if (flagArguments.has(argument.name())) argument.choices(flags.map(({ key }) => key))
 }
 
-function commandsOf(command: Command): readonly Command[] {
-  return command.commands.flatMap((one) => [one, ...commandsOf(one)])
+function listCommands(command: Command): readonly Command[] {
+  return command.commands.flatMap((one) => [one, ...listCommands(one)])
 }

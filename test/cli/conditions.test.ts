@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { conditionOf } from '../../src/cli/input/parse-condition.ts'
+import { parseCondition } from '../../src/cli/input/parse-condition.ts'
 import { createMeshToAsk } from './mesh-to-ask.ts'
 
 const rules = [{ if: { all: [{ attribute: 'account', op: 'eq', values: ['17'] }] } }]
@@ -10,7 +10,7 @@ test.each([
   ['appVersion >= 2.4', 'gte', 2.4],
   ['price >= 2.4', 'gte', 2.4],
 ])('%j has the operator %s', (text, op, value) => {
-  expect(conditionOf(text, rules)).toMatchObject({ op, values: [value] })
+  expect(parseCondition(text, rules)).toMatchObject({ op, values: [value] })
 })
 
 test.each<[text: string, values: unknown[]]>([
@@ -47,7 +47,7 @@ test.each<[text: string, values: unknown[]]>([
   ['tag in [beta] x, "[y]"', ['[beta] x', '[y]']],
   ['name matches [A-Z]', ['[A-Z]']],
 ])('%j compares with %j', (text, values) => {
-  expect(conditionOf(text, rules)).toMatchObject({ values })
+  expect(parseCondition(text, rules)).toMatchObject({ values })
 })
 
 test.each([
@@ -59,13 +59,13 @@ test.each([
   ['age > 17', 'gt', 17],
   ['age >= 18', 'gte', 18],
 ])('%j has the operator %s', (text, op, value) => {
-  expect(conditionOf(text, [])).toEqual({ attribute: text.split(' ')[0], op, values: [value] })
+  expect(parseCondition(text, [])).toEqual({ attribute: text.split(' ')[0], op, values: [value] })
 })
 
 test('"segment KEY" refers to a segment, unless it compares an attribute of that name', () => {
-  expect(conditionOf('segment beta-testers', [])).toEqual({ segment: 'beta-testers' })
-  expect(conditionOf('segment exists', [])).toEqual({ attribute: 'segment', op: 'exists' })
-  expect(conditionOf('segment eq a', [])).toEqual({ attribute: 'segment', op: 'eq', values: ['a'] })
+  expect(parseCondition('segment beta-testers', [])).toEqual({ segment: 'beta-testers' })
+  expect(parseCondition('segment exists', [])).toEqual({ attribute: 'segment', op: 'exists' })
+  expect(parseCondition('segment eq a', [])).toEqual({ attribute: 'segment', op: 'eq', values: ['a'] })
 })
 
 test('a rule for the attribute user_id warns that targetingKey is the user', async () => {
@@ -94,7 +94,7 @@ test('a rule for the attribute segment warns how to name a segment', async () =>
 })
 
 test('semicolons between values are an error, because values may contain them', () => {
-  expect(() => conditionOf('country in DE;AT', [])).toThrow('Separate values with commas')
+  expect(() => parseCondition('country in DE;AT', [])).toThrow('Separate values with commas')
 })
 
 test.each([
@@ -103,7 +103,7 @@ test.each([
   ['{"attribute": "country"', 'is not JSON'],
   ['{"attribute": "account", "op": "eq", "values": [9007199254740993]}', 'use a string'],
 ])('%j is an error', (text, message) => {
-  expect(() => conditionOf(text, [])).toThrow(message)
+  expect(() => parseCondition(text, [])).toThrow(message)
 })
 
 test.each([

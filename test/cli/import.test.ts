@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { yamlBytesMax } from '../../src/base/limits.ts'
-import { type ImportDocument, importParts } from '../../src/cli/input/import-parts.ts'
+import { type ImportDocument, splitImport } from '../../src/cli/input/import-parts.ts'
 import { adminKey } from '../http/access-keys.ts'
 import { heavy } from '../support/heavy.ts'
 import { startFakeServer } from './fake-node.ts'
@@ -73,7 +73,7 @@ test('a large document is split so that each part fits into an import with the d
   const flags = [needs('a', 'b'), needs('b', 'c'), { key: 'c', rules: [{ if: { segment: 's' } }] }, { key: 'd' }]
   const segments = [{ key: 's', if: { segment: 't' } }, { key: 't' }]
   const split = (definitions: number, bytes = 1_000_000) =>
-    importParts({ flags, segments }, { definitions, bytes }).map((part) => [keysOf(part), keysOf(part.needs)])
+    splitImport({ flags, segments }, { definitions, bytes }).map((part) => [keysOf(part), keysOf(part.needs)])
   expect(split(6)).toEqual([['t,s,c,b,a,d', '']])
   expect(split(3)).toEqual([
     ['t,s,c', ''],
@@ -86,7 +86,7 @@ test('a large document is split so that each part fits into an import with the d
 
 test('a repeated key stays in a large document, so that the node rejects it', () => {
   const flags = [{ key: 'a' }, { key: 'a' }, {}]
-  expect(importParts({ flags }).flatMap((part) => part.flags)).toEqual(flags)
+  expect(splitImport({ flags }).flatMap((part) => part.flags)).toEqual(flags)
 })
 
 test('import --from a node of Flags warns that the format of Unleash lacks types and flags', async () => {

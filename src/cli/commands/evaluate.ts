@@ -11,8 +11,8 @@ import { parseDigits } from '../../evaluation/model/values/whole-numbers.ts'
 import type { ApiResponse } from '../../schemas/responses.ts'
 import { CommandError } from '../command-error.ts'
 import {
-  evaluatedEnvironment,
   readDeclaredEnvironments,
+  resolveEvaluationEnvironment,
   warnOfImpliedDefault,
 } from '../connection/read-environments.ts'
 import { readHeldStops, reportStops } from '../connection/read-stops.ts'
@@ -59,14 +59,14 @@ export function addEvaluateCommands(program: Command, start: Start): void {
         const { at, prefix, tag } = options
         const [key] = keys
         if (keys.length !== 1 || prefix !== undefined || tag !== undefined) return evaluateBulk(session, keys, options)
-        const context = contextOf(options)
+        const context = buildContext(options)
         const body = JSON.stringify({ flagKey: key, context })
         const query = { namespace, environment, at }
         const response = (await api.request({ method: 'POST', path: '/evaluate', query, body })) as Result
         if (response.reason === 'DEFAULT' && !('targetingKey' in context))
           warn('without --user, percentages and individual targets do not apply')
-        const evaluated = await evaluatedEnvironment(session)
-        await print(response, () => formatTable(rowsOf({ ...response, environment: evaluated })))
+        const evaluated = await resolveEvaluationEnvironment(session)
+        await print(response, () => formatTable(toRows({ ...response, environment: evaluated })))
         if (evaluated === defaultEnvironment && (await readDeclaredEnvironments(session)).length > 0) {
           const explained = await api.request({
             method: 'POST',
@@ -86,15 +86,15 @@ export function addEvaluateCommands(program: Command, start: Start): void {
     .action(
       start(async (session, key: string, options: EvaluateOptions & { readonly all?: boolean }) => {
         const { api, namespace, environment, print } = session
-        const body = JSON.stringify({ flagKey: key, context: contextOf(options) })
+        const body = JSON.stringify({ flagKey: key, context: buildContext(options) })
         const query = { namespace, environment, at: options.at, explain: 'true' }
         const response = (await api.request({ method: 'POST', path: '/evaluate', query, body })) as Result
         const { steps = [], differsIn, ...evaluation } = response
-        const result = { ...evaluation, environment: await evaluatedEnvironment(session) }
+        const result = { ...evaluation, environment: await resolveEvaluationEnvironment(session) }
         await print(
           response,
           () =>
-            `${formatTable((options.all ? steps : decisiveSteps(steps)).map((step) => stepRow(step, steps)))}\n${formatTable(rowsOf(result))}`,
+            `${formatTable((options.all ? steps : decisiveSteps(steps)).map((step) => stepRow(step, steps)))}\n${formatTable(toRows(result))}`,
         )
         reportDifferences(session, result.environment, differsIn)
         if (options.at === undefined)
@@ -123,17 +123,17 @@ async function evaluateBulk(session: Session, keys: readonly string[], options: 
   const { api, namespace, environment, print } = session
   const { at, prefix, tag } = options
   if (at !== undefined) throw new UsageError('--at works with one flag. Name one.')
-  const body = JSON.stringify({ context: contextOf(options) })
+  const body = JSON.stringify({ context: buildContext(options) })
   const query = { namespace, environment, prefix, tag, keys: keys.length > 0 ? keys.join() : undefined }
   const response = await api.request({ method: 'POST', path: '/ofrep/v1/evaluate/flags', query, body })
   const { flags } = response as BulkResponse
   const rows = flags.map(({ key, value, variant, reason, errorCode }) => [
     key,
-    value === undefined ? '' : textOf(value),
+    value === undefined ? '' : formatCell(value),
     variant ?? '',
     errorCode ?? reason ?? '',
   ])
-  if (session.terminal.watched) session.terminal.err(`In ${await evaluatedEnvironment(session)}:\n`)
+  if (session.terminal.watched) session.terminal.err(`In ${await resolveEvaluationEnvironment(session)}:\n`)
   await print({ flags }, () => formatTable([['KEY', 'VALUE', 'VARIATION', 'REASON'], ...rows]))
   await warnOfImpliedDefault(session)
   const found = new Set(flags.map(({ key }) => key))
@@ -144,10 +144,10 @@ async function evaluateBulk(session: Session, keys: readonly string[], options: 
 /** Adds `name=value` to the JSON of the earlier options. Other texts are JSON, and replace it. */
 function withAttribute(text: string, earlier: string): string {
   const [name, value] = (!text.trimStart().startsWith('{') && splitSetting(text)) || []
-  return name === undefined ? text : JSON.stringify({ ...contextOf({ context: earlier }), [name]: value })
+  return name === undefined ? text : JSON.stringify({ ...buildContext({ context: earlier }), [name]: value })
 }
 
-function contextOf({ context: text, user }: EvaluateOptions): object {
+function buildContext({ context: text, user }: EvaluateOptions): object {
   try {
     const context = parseDigits(text)
     if (isObject(context)) return user === undefined ? context : { ...context, targetingKey: user }
@@ -159,8 +159,8 @@ function contextOf({ context: text, user }: EvaluateOptions): object {
   )
 }
 
-function rowsOf(response: object): string[][] {
-  return Object.entries(response).map(([name, value]) => [name, textOf(value)])
+function toRows(response: object): string[][] {
+  return Object.entries(response).map(([name, value]) => [name, formatCell(value)])
 }
 
 /** Formats a step as place, result and comparison: `Rule 1  no  country (FR) is one of DE, AT`. */
@@ -187,6 +187,6 @@ const kindWords: Partial<Record<Step['kind'], (step: Step) => string>> = {
   listed: (step) => `${describeStep(step)} is ${step.at.endsWith('excluded') ? 'excluded' : 'included'}`,
 }
 
-function textOf(value: unknown): string {
+function formatCell(value: unknown): string {
   return typeof value === 'string' ? value : JSON.stringify(value)
 }

@@ -5,10 +5,10 @@ import { allNamespaces } from '../../base/register-keys.ts'
 import { abbreviateList, parseList } from '../../base/text/list-text.ts'
 import type { initReport } from '../../schemas/environments.ts'
 import type { ApiClient } from '../connection/api-client.ts'
-import { pathOf } from '../connection/api-client.ts'
+import { buildApiPath } from '../connection/api-client.ts'
 import { readAvailable } from '../connection/read-optional.ts'
 import { addConnectionOptions, reasonOption, type Start } from '../connection/session.ts'
-import { confirmed } from '../input/confirm.ts'
+import { requireConfirmation } from '../input/confirm.ts'
 
 type Report = z.infer<typeof initReport>
 
@@ -49,13 +49,13 @@ export function addInitCommand(program: Command, start: Start): void {
         if (dryRun) return print(plan, () => describePlan(plan))
         if (plan.namespaces.length > 0 && plan.environments.some(({ created }) => created)) {
           terminal.err(describePlan(plan))
-          await confirmed('Declare these environments?', terminal, yes)
+          await requireConfirmation('Declare these environments?', terminal, yes)
         }
         const report = await send({ reason })
         for (const { environment, approvals } of extendProtections ? partial : [])
           await api.request({
             method: 'PUT',
-            path: pathOf('protections', environment),
+            path: buildApiPath('protections', environment),
             query: { reason },
             body: JSON.stringify({ approvals }),
           })

@@ -8,7 +8,7 @@ import { stopText } from '../../evaluation/model/stop.ts'
 import type { CompanyStatus } from '../../schemas/overview.ts'
 import type { ApiResponse } from '../../schemas/responses.ts'
 import { addConnectionOptions, type Start } from '../connection/session.ts'
-import { ago, utcTime } from '../output/ago.ts'
+import { formatAgo, formatUtcTime } from '../output/ago.ts'
 import { entryDetails } from '../output/entry-details.ts'
 import { formatTable } from '../output/table.ts'
 
@@ -40,11 +40,11 @@ export function addStatusCommand(program: Command, start: Start): void {
       const sections = () => [
         section(
           'Stopped flags',
-          company.stops.map((stop) => [nameOf(stop), stopText(stop, utcTime(stop.at))]),
+          company.stops.map((stop) => [formatQualifiedKey(stop), stopText(stop, formatUtcTime(stop.at))]),
         ),
         section(
           'Running releases',
-          company.releases.map((one) => [nameOf(one), one.environment, one.now, one.next ?? '']),
+          company.releases.map((one) => [formatQualifiedKey(one), one.environment, one.now, one.next ?? '']),
         ),
         section('Pending proposals', proposals.map(proposalRow)),
         section('Recent changes', changes.map(changeRow)),
@@ -62,22 +62,28 @@ function section(heading: string, rows: Rows): string {
   return `${heading}\n${formatTable(rows.slice(0, rowsMax).map((row) => ['', ...row]))}${rest}`
 }
 
-function nameOf({ namespace, key }: { readonly namespace?: string | undefined; readonly key: string }): string {
+function formatQualifiedKey({
+  namespace,
+  key,
+}: {
+  readonly namespace?: string | undefined
+  readonly key: string
+}): string {
   return namespace && namespace !== allNamespaces ? `${namespace}/${key}` : key
 }
 
 function proposalRow({ id, changes, state, createdAt, author }: ApiResponse<'proposal'>): readonly string[] {
   return [
-    abbreviateList(changes.map(nameOf), 3),
+    abbreviateList(changes.map(formatQualifiedKey), 3),
     state,
-    `${ago(clusterNow() - Date.parse(createdAt))} by ${author.name}`,
+    `${formatAgo(clusterNow() - Date.parse(createdAt))} by ${author.name}`,
     id,
   ]
 }
 
 function changeRow(entry: ApiResponse<'entry'>): readonly string[] {
-  const what = `${changeVerb(entry)} ${entry.kind} ${nameOf(entry)}`
-  return [ago(clusterNow() - Date.parse(entry.at)), entry.actor.name, what, entry.version, entryDetails(entry)]
+  const what = `${changeVerb(entry)} ${entry.kind} ${formatQualifiedKey(entry)}`
+  return [formatAgo(clusterNow() - Date.parse(entry.at)), entry.actor.name, what, entry.version, entryDetails(entry)]
 }
 
 function nodeRows({ self, members, ruleset, hints = [] }: ApiResponse<'mesh'>): Rows {

@@ -5,7 +5,7 @@ import { EventParser } from '../../base/event-stream.ts'
 import { parseJson } from '../../base/json/parse-json.ts'
 import { printable } from '../../base/text/printable.ts'
 import { CommandError, RejectedError } from '../command-error.ts'
-import { pathOf } from '../connection/api-client.ts'
+import { buildApiPath } from '../connection/api-client.ts'
 import { addConnectionOptions, type Session, type Start } from '../connection/session.ts'
 
 /** A frame of `/stream`: maps keys to versions, or to null after a deletion. */
@@ -81,7 +81,7 @@ async function tell(session: Session, { flags, segments, root }: Change): Promis
       return { kind, key, version, ...change }
     }),
   )
-  await session.print({ root, changes: lines }, () => lines.map(lineOf).join(''))
+  await session.print({ root, changes: lines }, () => lines.map(formatLine).join(''))
 }
 
 function named(kind: 'flag' | 'segment', versions: Change['flags']) {
@@ -90,7 +90,7 @@ function named(kind: 'flag' | 'segment', versions: Change['flags']) {
 
 /** Returns the author of the newest change, or undefined if the history is not available. */
 async function newest({ api, namespace }: Session, kind: string, key: string): Promise<Version | undefined> {
-  const path = pathOf(`${kind}s`, key, 'history')
+  const path = buildApiPath(`${kind}s`, key, 'history')
   try {
     const response = await api.request({ method: 'GET', path, query: { namespace, limit: '1' } })
     return (response as { versions: readonly Version[] }).versions[0]
@@ -101,7 +101,7 @@ async function newest({ api, namespace }: Session, kind: string, key: string): P
 
 type Line = Partial<Version> & { readonly kind: string; readonly key: string; readonly version: string | null }
 
-function lineOf({ kind, key, version, at, actor, change, reason }: Line): string {
+function formatLine({ kind, key, version, at, actor, change, reason }: Line): string {
   const time = new Date(at ?? clusterNow()).toLocaleTimeString('en-GB')
   const what = change ?? (version === null ? 'deleted' : 'changed')
   return `${time}  ${kind} ${key} ${what}${actor ? ` by ${actor.name}` : ''}${reason ? `: ${printable(reason)}` : ''}\n`

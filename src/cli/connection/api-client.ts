@@ -9,7 +9,7 @@ import { isRefusal, retryRefusals } from '../../base/retry-refusals.ts'
 import { unquoted } from '../../config/unquoted.ts'
 import { CommandError, RejectedError } from '../command-error.ts'
 import { formatImpact } from '../output/impact-text.ts'
-import { warningsOf } from '../output/warnings-of.ts'
+import { formatWriteWarnings } from '../output/warnings-of.ts'
 import { type ConnectionFailure, checkRedirect, createConnectionError, findCause } from './connection-error.ts'
 
 export interface ApiRequest {
@@ -41,8 +41,8 @@ export interface ApiRequest {
 /** The timeout for reads that only report on a finished write. It leaves time to get past a hung node. */
 export const reportTimeoutMs = 10_000
 
-/** Returns a path below `/api/v1` with escaped segments: `pathOf('flags', key, 'history')`. */
-export function pathOf(...segments: readonly string[]): string {
+/** Returns a path below `/api/v1` with escaped segments: `buildApiPath('flags', key, 'history')`. */
+export function buildApiPath(...segments: readonly string[]): string {
   return `/${segments.map(encodeURIComponent).join('/')}`
 }
 
@@ -83,7 +83,7 @@ export function withRequest(api: ApiClient, request: ApiClient['request']): ApiC
 }
 
 /** Returns the headers with the API key, if there is one. Throws CommandError, which never contains the key. */
-export function credentialsOf({ apiKey }: Access): Record<string, string> {
+export function buildAuthHeaders({ apiKey }: Access): Record<string, string> {
   const key = apiKey && unquoted(apiKey)
   if (!key) return {}
   if (/^[\x21-\x7e]+$/.test(key)) return { 'x-api-key': key }
@@ -109,7 +109,7 @@ export function createApiClient(access: Access): ApiClient {
   const { urls = 'http://127.0.0.1:8080', apiKey, onWarning, onWrite, silentMs = 5_000 } = access
   const nodes = urls.split(',').flatMap((url) => (url.trim() === '' ? [] : nodeUrl(url)))
   if (nodes.length === 0) throw notAnAddress(urls)
-  const headers = { accept: 'application/json', ...credentialsOf({ apiKey }) }
+  const headers = { accept: 'application/json', ...buildAuthHeaders({ apiKey }) }
 
   const clock = new ClusterClock()
   let firstSentMs: number | undefined
@@ -151,7 +151,7 @@ export function createApiClient(access: Access): ApiClient {
         ...(lastEventId !== undefined && { 'last-event-id': lastEventId }),
       },
       ...(body !== undefined && {
-        body: streamOf(body, (bytes) => {
+        body: createUploadStream(body, (bytes) => {
           onProgress()
           onSent?.(bytes)
         }),
@@ -178,7 +178,7 @@ export function createApiClient(access: Access): ApiClient {
     }
     if (method !== 'GET' && [502, 504].includes(response.status) && parseProblem(text).detail === undefined)
       throw new RejectedError(response.status, `${client.url} answered ${response.status}. ${unknownOutcome}`, [])
-    const rejection = rejectionOf(response.status, text, client.url)
+    const rejection = toRejectedError(response.status, text, client.url)
     if (!Object.keys(asked.optionalQuery ?? {}).some((name) => rejection.rejectsParameter(name))) throw rejection
     return open({ ...asked, optionalQuery: undefined }, signal)
   }
@@ -204,7 +204,7 @@ async function proposed(response: Response): Promise<CommandError> {
   const effect = formatImpact(proposal.impact)
   const message = `The change needs approval. Nothing was changed. Proposed it: ${proposal.url}`
   return new CommandError(
-    `${message}\n${warningsOf(proposal)}${effect && `Once it is approved:\n${effect}`}`.trimEnd(),
+    `${message}\n${formatWriteWarnings(proposal)}${effect && `Once it is approved:\n${effect}`}`.trimEnd(),
     3,
   )
 }
@@ -306,7 +306,7 @@ function parseResponse(text: string, url: string): unknown {
 }
 
 /** Converts a problem (RFC 9457) to an error with a solution. */
-function rejectionOf(status: number, text: string, url: string): RejectedError {
+function toRejectedError(status: number, text: string, url: string): RejectedError {
   const { detail = `${url} answered ${status}.`, errors, code, flagKey } = parseProblem(text)
   // Nodes of earlier releases lack routes, and have no separate code for that.
   if (code === 'METHOD_NOT_ALLOWED' || /\bno such route\b/.test(detail))
@@ -335,7 +335,10 @@ function parseProblem(text: string): ProblemText {
   }
 }
 
-function streamOf(body: string | Uint8Array, onSent: (bytes: number) => void = () => {}): ReadableStream<Uint8Array> {
+function createUploadStream(
+  body: string | Uint8Array,
+  onSent: (bytes: number) => void = () => {},
+): ReadableStream<Uint8Array> {
   const bytes = typeof body === 'string' ? Buffer.from(body) : body
   let offset = 0
   return new ReadableStream({

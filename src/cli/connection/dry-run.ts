@@ -3,7 +3,7 @@ import { joinWithAnd } from '../../authoring/description/words.ts'
 import type { Impact } from '../../authoring/impact/impact.ts'
 import { CommandError, RejectedError } from '../command-error.ts'
 import { formatImpact } from '../output/impact-text.ts'
-import { warningsOf } from '../output/warnings-of.ts'
+import { formatWriteWarnings } from '../output/warnings-of.ts'
 import { type ApiClient, withRequest } from './api-client.ts'
 import { isEdit } from './impact-reporter.ts'
 
@@ -40,7 +40,7 @@ export class DryRunFinished extends Error {
     const environments = [...new Set(approvals.map((approval) => approval.environment))]
     const approval = environments.length > 0 ? ` The change needs approval in ${joinWithAnd(environments)}.` : ''
     const who = formatImpact(impact) || 'This node is too old to say who is affected.\n'
-    return `${who}${warningsOf(this.report, environment)}Dry run: nothing was changed.${approval}\n`
+    return `${who}${formatWriteWarnings(this.report, environment)}Dry run: nothing was changed.${approval}\n`
   }
 }
 

@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import type { Flag } from '../../evaluation/model/model.ts'
 import { RejectedError } from '../command-error.ts'
-import { type ApiClient, pathOf, withRequest } from './api-client.ts'
+import { type ApiClient, buildApiPath, withRequest } from './api-client.ts'
 import { followRenames } from './follow-renames.ts'
 import type { Session } from './session.ts'
 
@@ -54,7 +54,7 @@ async function readFlags(session: Session, named: readonly string[]): Promise<re
   for (const key of new Set(keys))
     found.push(
       byKey.get(key) ??
-        ((await api.request({ method: 'GET', path: pathOf('flags', key), query: { namespace } })) as Flag),
+        ((await api.request({ method: 'GET', path: buildApiPath('flags', key), query: { namespace } })) as Flag),
     )
   return found
 }

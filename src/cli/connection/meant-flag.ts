@@ -6,7 +6,7 @@ import { CommandError, RejectedError } from '../command-error.ts'
 import type { ApiClient } from './api-client.ts'
 
 /** Extends a "flag not found" error with the namespace that has the flag, or else with a similar key. */
-export async function withMeantFlag(
+export async function withFlagSuggestion(
   error: unknown,
   { api, namespace }: { readonly api: ApiClient; readonly namespace: string | undefined },
 ): Promise<unknown> {

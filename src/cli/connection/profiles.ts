@@ -44,10 +44,10 @@ export function readProfile(name: string | undefined, env: NodeJS.ProcessEnv): P
   const { current, profiles } = readProfiles(env)
   if (name === undefined) return current === undefined ? undefined : profiles[current]
   if (Object.hasOwn(profiles, name)) return profiles[name]
-  throw new CommandError(noProfile(name, profiles))
+  throw new CommandError(profileNotFound(name, profiles))
 }
 
-export function noProfile(name: string, profiles: Profiles['profiles']): string {
+export function profileNotFound(name: string, profiles: Profiles['profiles']): string {
   const names = Object.keys(profiles)
   const others = names.length > 0 ? `, only ${names.join(', ')}` : ''
   return `There is no profile ${name}${others}. Create it with flags-mesh login URL --name ${name}.`

@@ -8,7 +8,7 @@ import { readPages } from './read-pages.ts'
 import type { Session } from './session.ts'
 
 /** Returns the names of all environments, `default` first. */
-export async function environmentNames(session: Session): Promise<readonly string[]> {
+export async function readEnvironmentNames(session: Session): Promise<readonly string[]> {
   return (await readEnvironments(session)).map(({ name }) => name)
 }
 
@@ -50,7 +50,7 @@ export async function readDeclaredEnvironments({ api, namespace }: Session): Pro
 }
 
 /** Returns the environment of the session, or else that of its key. */
-export async function evaluatedEnvironment({ api, environment }: Session): Promise<string> {
+export async function resolveEvaluationEnvironment({ api, environment }: Session): Promise<string> {
   if (environment !== undefined) return environment
   const { environments = [] } = (await readAvailable<{ environments?: readonly string[] }>(api, '/whoami', {})) ?? {}
   return environments.length === 1 ? (environments[0] as string) : defaultEnvironment
@@ -59,6 +59,6 @@ export async function evaluatedEnvironment({ api, environment }: Session): Promi
 /** After `init`, an answer for `default` is rarely what the user meant. */
 export async function warnOfImpliedDefault(session: Session): Promise<void> {
   const declared = session.environment === undefined ? await readDeclaredEnvironments(session) : []
-  if (declared.length > 0 && (await evaluatedEnvironment(session)) === defaultEnvironment)
+  if (declared.length > 0 && (await resolveEvaluationEnvironment(session)) === defaultEnvironment)
     session.warn(`this is the answer for default. Add -e for ${declared.join(' or ')}`)
 }

@@ -1,6 +1,6 @@
 import type { Flag } from '../../evaluation/model/model.ts'
 import { RejectedError } from '../command-error.ts'
-import { type ApiClient, pathOf } from './api-client.ts'
+import { type ApiClient, buildApiPath } from './api-client.ts'
 
 /** Returns all flags or segments that match the query. */
 export async function readPages<Item>(
@@ -20,11 +20,11 @@ export async function readPages<Item>(
 }
 
 /** Fetches the flags with these keys. Skips any that cannot be read, because the write itself will report why. */
-export async function flagsNamed(
+export async function readFlagsByKey(
   { api, namespace }: { readonly api: ApiClient; readonly namespace: string | undefined },
   keys: readonly string[],
 ): Promise<readonly Flag[]> {
-  const path = pathOf('flags', keys[0] ?? '')
+  const path = buildApiPath('flags', keys[0] ?? '')
   try {
     if (keys.length === 1) return [(await api.request({ method: 'GET', path, query: { namespace } })) as Flag]
     return (await readPages<Flag>(api, 'flags', { namespace })).filter(({ key }) => keys.includes(key))

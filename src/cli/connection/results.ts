@@ -7,7 +7,7 @@ import type { Flag } from '../../evaluation/model/model.ts'
 import { canBeOn } from '../../evaluation/model/stop.ts'
 import type { ApiResponse } from '../../schemas/responses.ts'
 import { describeState } from '../output/flag-state.ts'
-import { type ApiClient, type ApiRequest, pathOf, reportTimeoutMs } from './api-client.ts'
+import { type ApiClient, type ApiRequest, buildApiPath, reportTimeoutMs } from './api-client.ts'
 
 /** With more environments, those with the same result share a line. */
 const linesMax = 8
@@ -30,9 +30,9 @@ export class Results {
   /** Takes a successful request. */
   take({ method, path, query = {}, body = '{}' }: ApiRequest, headers: Headers): void {
     if (query.dryRun) return
-    const listIn = (name: string) => headers.get(name)?.split(',') ?? []
-    for (const name of listIn('flags-environments')) this.#changed.add(decodeURIComponent(name))
-    for (const name of listIn('flags-changed')) {
+    const readListHeader = (name: string) => headers.get(name)?.split(',') ?? []
+    for (const name of readListHeader('flags-environments')) this.#changed.add(decodeURIComponent(name))
+    for (const name of readListHeader('flags-changed')) {
       const [namespace, key = ''] = name.split('/').map(decodeURIComponent)
       if (!path.startsWith('/environments') && path !== '/init') this.#written.push({ namespace, key })
     }
@@ -62,7 +62,7 @@ export class Results {
     const lines = found.flatMap(({ flag, environments }) => {
       const name = hasSeveralNamespaces ? `${flag.key} (namespace ${flag.namespace})` : flag.key
       const prefix = found.length > 1 || hasSeveralNamespaces ? `${name} in ` : ''
-      return linesOf(flag, this.#shownOf(flag, environments)).map((line) => prefix + line)
+      return formatLines(flag, this.#pickEnvironments(flag, environments)).map((line) => prefix + line)
     })
     return lines.map((line) => `${printable(line)}\n`).join('')
   }
@@ -78,7 +78,7 @@ export class Results {
    * Returns the named and changed environments, or all if the user has named none. Without `init`, a name can be a
    * mistake. So if its environment is unchanged, this adds those in which the flag is on.
    */
-  #shownOf(flag: Flag, all: Environments): readonly string[] {
+  #pickEnvironments(flag: Flag, all: Environments): readonly string[] {
     const isInitialized = all.some(({ shared }) => shared)
     const isDoubtful = !isInitialized && this.#changed.isDisjointFrom(this.#named)
     const isShown = ({ name, startsOff }: Environments[number]) =>
@@ -97,7 +97,7 @@ function isSame(name: FlagName, later: FlagName): boolean {
 async function readFlag(api: ApiClient, { namespace, key }: FlagName) {
   const read = <Body>(path: string) =>
     api.request({ method: 'GET', path, query: { namespace }, timeoutMs: reportTimeoutMs }) as Promise<Body>
-  const flag = await read<Flag>(pathOf('flags', key))
+  const flag = await read<Flag>(buildApiPath('flags', key))
   // Nodes of 0.3.0 and earlier have no such route.
   const named = [defaultEnvironment, ...Object.keys(flag.environments ?? {})].map((name) => ({
     name,
@@ -109,7 +109,7 @@ async function readFlag(api: ApiClient, { namespace, key }: FlagName) {
   return { flag, environments }
 }
 
-function linesOf(flag: Flag, environments: readonly string[]): readonly string[] {
+function formatLines(flag: Flag, environments: readonly string[]): readonly string[] {
   if (environments.length <= linesMax) return environments.map((name) => `${name}: ${describeState(flag, name)}`)
   const productionFirst = environments.toSorted((a, b) => Number(isProduction(b)) - Number(isProduction(a)))
   const byState = Map.groupBy(productionFirst, (name) => describeState(flag, name))

@@ -3,10 +3,10 @@ import { printable } from '../../base/text/printable.ts'
 import { UsageError } from '../../config/option-parser.ts'
 import { resolveTimes } from '../input/time-options.ts'
 import type { Terminal } from '../output/terminal.ts'
-import { type ApiClient, createApiClient, credentialsOf } from './api-client.ts'
+import { type ApiClient, buildAuthHeaders, createApiClient } from './api-client.ts'
 import { DryRunFinished, stopAtWrite, wantsDryRun } from './dry-run.ts'
 import { ImpactReporter } from './impact-reporter.ts'
-import { withMeantFlag } from './meant-flag.ts'
+import { withFlagSuggestion } from './meant-flag.ts'
 import { Results } from './results.ts'
 import { readFreshProfile } from './sign-in.ts'
 
@@ -79,7 +79,10 @@ export function formerYesOption(): Option {
 }
 
 /** Returns the options that point a suggested command at the same flags, such as ` -n shop -e production`. */
-export function scopeOptions({ namespace, environment }: Partial<Pick<Session, 'namespace' | 'environment'>>): string {
+export function formatScopeOptions({
+  namespace,
+  environment,
+}: Partial<Pick<Session, 'namespace' | 'environment'>>): string {
   return `${namespace ? ` -n ${namespace}` : ''}${environment ? ` -e ${environment}` : ''}`
 }
 
@@ -119,7 +122,7 @@ export async function openSession(
     warn(`using the key from the profile ${options.profile}, not FLAGS_API_KEY`)
   if (env.FLAGS_URL && options.url === undefined && access.urls !== env.FLAGS_URL)
     warn(`using the URL from the profile ${options.profile}, not FLAGS_URL. --url overrides both`)
-  const scopeOf = (name: 'namespace' | 'environment', variable: string) => {
+  const resolveScope = (name: 'namespace' | 'environment', variable: string) => {
     const given = env[variable]
     const stored = profile?.[name]
     if (isStated && options[name] === undefined && given && stored && given !== stored)
@@ -130,8 +133,8 @@ export async function openSession(
 
   const impact = new ImpactReporter()
   const api = impact.wrap(createApiClient(access))
-  const namespace = scopeOf('namespace', 'FLAGS_NAMESPACE')
-  const environment = scopeOf('environment', 'FLAGS_ENVIRONMENT')
+  const namespace = resolveScope('namespace', 'FLAGS_NAMESPACE')
+  const environment = resolveScope('environment', 'FLAGS_ENVIRONMENT')
   results.markNamed(environment)
   return {
     api,
@@ -148,11 +151,11 @@ export async function openSession(
       terminal.err(text)
       impact.markShown()
     },
-    credentials: credentialsOf(access),
+    credentials: buildAuthHeaders(access),
     at: (url) => createApiClient({ ...access, urls: url }),
     async print(response, text) {
       if (output === 'json') terminal.out(`${JSON.stringify(response)}\n`)
-      else if (output === 'yaml') terminal.out(await yamlOf(response))
+      else if (output === 'yaml') terminal.out(await toYaml(response))
       else terminal.out(text())
     },
   }
@@ -168,7 +171,7 @@ function localNode({ FLAGS_PORT: port = '', FLAGS_TLS_CERT: certificate }: NodeJ
 }
 
 /** Quotes texts such as `on` and `no`, which YAML 1.1 parses as booleans. Loads the library on demand. */
-export async function yamlOf(value: unknown): Promise<string> {
+export async function toYaml(value: unknown): Promise<string> {
   const { stringify } = await import('yaml')
   return stringify(value, { lineWidth: 0, compat: 'yaml-1.1' })
 }
@@ -178,7 +181,7 @@ export async function yamlOf(value: unknown): Promise<string> {
  * `start(async (session, key: string, options: Options) => …)`. Includes the options of parent commands, because
  * Commander assigns shared options to the parent. Rejects empty arguments, which come from unset variables.
  */
-export function sessionStarter(env: NodeJS.ProcessEnv, terminal: Terminal) {
+export function createSessionStarter(env: NodeJS.ProcessEnv, terminal: Terminal) {
   return <Given extends unknown[]>(run: (session: Session, ...given: Given) => Promise<void>) =>
     async (...given: unknown[]): Promise<void> => {
       const command = given.at(-1) as Command
@@ -193,7 +196,7 @@ export function sessionStarter(env: NodeJS.ProcessEnv, terminal: Terminal) {
           ...([...given.slice(0, -2), await resolveTimes(options, session.api)] as Given),
         )
       } catch (error) {
-        if (!(error instanceof DryRunFinished)) throw await withMeantFlag(error, session)
+        if (!(error instanceof DryRunFinished)) throw await withFlagSuggestion(error, session)
         await session.print(error.report, () => error.describe(session.environment))
       } finally {
         // Also after a failure, such as a timeout of `--wait`.
@@ -201,7 +204,7 @@ export function sessionStarter(env: NodeJS.ProcessEnv, terminal: Terminal) {
       }
     }
 }
-export type Start = ReturnType<typeof sessionStarter>
+export type Start = ReturnType<typeof createSessionStarter>
 
 /** Adds the commands of a feature. */
 export type AddCommands = (program: Command, start: Start, env: NodeJS.ProcessEnv, terminal: Terminal) => void

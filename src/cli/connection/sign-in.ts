@@ -34,7 +34,7 @@ export function openBrowser(url: string): void {
 }
 
 /** Returns the host of the identity provider, or null if people need an API key. Older nodes have no sign-in. */
-export async function providerOf(api: ApiClient): Promise<string | null> {
+export async function fetchProvider(api: ApiClient): Promise<string | null> {
   try {
     return ((await api.request({ method: 'GET', path: '/sign-in' })) as { readonly issuer: string | null }).issuer
   } catch (error) {
@@ -61,7 +61,7 @@ export async function signIn(
   for (let waited = 0; waited < device.expiresInSeconds; waited += intervalSeconds) {
     await wait(intervalSeconds * 1_000)
     const response = await api.request({ method: 'POST', path: '/sign-in/device/finish', body }).catch(laterIfBusy)
-    if ('token' in (response as object)) return sessionIn(response as SessionResponse)
+    if ('token' in (response as object)) return toProfileSession(response as SessionResponse)
     if ((response as { readonly slowDown?: true }).slowDown) intervalSeconds += slowDownSeconds
   }
   throw new CommandError('The code has expired. Run flags-mesh login again.')
@@ -76,7 +76,7 @@ function laterIfBusy(error: unknown): { readonly slowDown: true } {
   throw error
 }
 
-function sessionIn({ token, renewal, expiresInSeconds }: SessionResponse): Pick<Profile, 'apiKey' | 'session'> {
+function toProfileSession({ token, renewal, expiresInSeconds }: SessionResponse): Pick<Profile, 'apiKey' | 'session'> {
   // Long before the end, so that a command does not lose its session halfway.
   const renewAt = new Date(Date.now() + expiresInSeconds * 500).toISOString()
   return { apiKey: token, ...(renewal && { session: { renewal, renewAt } }) }
@@ -105,7 +105,7 @@ async function renew({ url, session }: Profile): Promise<Pick<Profile, 'apiKey' 
   const body = JSON.stringify({ renewal: session?.renewal })
   try {
     const api = createApiClient({ urls: url })
-    return sessionIn((await api.request({ method: 'POST', path: '/sign-in/renew', body })) as SessionResponse)
+    return toProfileSession((await api.request({ method: 'POST', path: '/sign-in/renew', body })) as SessionResponse)
   } catch (error) {
     if (!(error instanceof RejectedError) || error.status >= 500) throw error
     throw new CommandError(`Your session has ended. Run flags-mesh login ${url}.`)

@@ -3,7 +3,7 @@ import type { Confirm, Terminal } from '../output/terminal.ts'
 import { ask } from './ask.ts'
 
 /** Returns undefined if the command runs in a script. */
-export function asker(terminal: Terminal): Confirm | undefined {
+export function createPrompt(terminal: Terminal): Confirm | undefined {
   return terminal.confirm ?? (process.stdin.isTTY && terminal.watched ? askOnTerminal : undefined)
 }
 
@@ -15,7 +15,7 @@ async function askOnTerminal(question: string): Promise<boolean> {
  * Throws CommandError if the user declines. Only new commands may prompt, because scripts that use existing ones can
  * run in a terminal without `--yes`.
  */
-export async function confirmed(question: string, terminal: Terminal, yes = false): Promise<void> {
-  const confirm = yes ? undefined : asker(terminal)
+export async function requireConfirmation(question: string, terminal: Terminal, yes = false): Promise<void> {
+  const confirm = yes ? undefined : createPrompt(terminal)
   if (confirm && !(await confirm(question))) throw new CommandError('Nothing was changed.')
 }

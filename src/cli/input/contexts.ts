@@ -8,7 +8,7 @@ import { readText, sourceName } from './text-file.ts'
 export async function readContexts(file: string): Promise<readonly object[]> {
   const content = await readText(file)
   try {
-    const contexts = valuesIn(content).flat()
+    const contexts = parseJsonValues(content).flat()
     if (!contexts.every(isObject)) throw new Error('a context is an object like {"targetingKey": "ann"}')
     return contexts
   } catch (error) {
@@ -19,7 +19,7 @@ export async function readContexts(file: string): Promise<readonly object[]> {
   }
 }
 
-function valuesIn(content: string): unknown[] {
+function parseJsonValues(content: string): unknown[] {
   const lines = content.split(/[\r\n]+/).filter((line) => line.trim() !== '')
   // Only a file with one object per line has a complete object in its first line.
   const first = lines[0]?.trim() ?? ''

@@ -17,7 +17,7 @@ interface Definition {
   readonly kind: 'flag' | 'segment'
   readonly content: unknown
   readonly bytes: number
-  /** Names of flags and segments, as results of `nameOf`. */
+  /** Names of flags and segments, as results of `toResourceId`. */
   readonly refersTo: readonly string[]
 }
 
@@ -28,7 +28,7 @@ const limits = { definitions: importedAtOnceMax, bytes: importBytesMax * 0.99 }
  * Splits a document that exceeds the limits of one import, such as the export of a large mesh. Each part fits into an
  * import together with what it needs. Returns no parts for a document of another format.
  */
-export function importParts(document: unknown, most = limits): readonly ImportPart[] {
+export function splitImport(document: unknown, most = limits): readonly ImportPart[] {
   if (!isObject(document)) return []
   const { flags = [], segments = [] } = document
   if (!Array.isArray(flags) || !Array.isArray(segments)) return []
@@ -41,7 +41,7 @@ export function importParts(document: unknown, most = limits): readonly ImportPa
     const last = parts.at(-1)
     if (!last?.add(definition, byName, most)) parts.push(new GrowingPart(definition, byName))
   }
-  return parts.map(({ own, needed }) => ({ ...documentOf(own), needs: documentOf(needed) }))
+  return parts.map(({ own, needed }) => ({ ...buildDocument(own), needs: buildDocument(needed) }))
 }
 
 class GrowingPart {
@@ -72,7 +72,7 @@ class GrowingPart {
   }
 }
 
-function documentOf(definitions: ReadonlySet<Definition>): ImportDocument {
+function buildDocument(definitions: ReadonlySet<Definition>): ImportDocument {
   const contents = (kind: Definition['kind']) =>
     [...definitions].filter((one) => one.kind === kind).map(({ content }) => content)
   return { flags: contents('flag'), segments: contents('segment') }
@@ -84,15 +84,15 @@ function namedAs(kind: Definition['kind'], contents: readonly unknown[]): [strin
     const refersTo: string[] = []
     const text = JSON.stringify(content, (name, value) => {
       if ((name === 'flag' || name === 'segment') && typeof value === 'string')
-        refersTo.push(nameOf(name, namespace, value))
+        refersTo.push(toResourceId(name, namespace, value))
       return value
     })
-    const name = typeof key === 'string' ? nameOf(kind, namespace, key) : `${kind}[${index}]`
+    const name = typeof key === 'string' ? toResourceId(kind, namespace, key) : `${kind}[${index}]`
     return [name, { kind, content, bytes: Buffer.byteLength(text) + 1, refersTo }]
   })
 }
 
-function nameOf(kind: Definition['kind'], namespace: unknown = 'default', key: string): string {
+function toResourceId(kind: Definition['kind'], namespace: unknown = 'default', key: string): string {
   return `${kind}|${namespace}|${key}`
 }
 

@@ -20,7 +20,7 @@ interface KeySources {
  * because administrators keep their own key there but also log in with others. Scripts that set the variable are not
  * prompted, and their standard input is left alone. Throws CommandError.
  */
-export async function loginKey({ variable, request, issuer, accepts, warn }: KeySources): Promise<string> {
+export async function readLoginKey({ variable, request, issuer, accepts, warn }: KeySources): Promise<string> {
   const { isTTY } = process.stdin
   const readKey = async (otherwise: string) => (isTTY ? askKey(otherwise) : (await text(process.stdin)).trim())
   if (!variable) return readKey(issuer ? `to sign in with ${issuer}` : 'for a node without keys')

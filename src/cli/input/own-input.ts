@@ -12,25 +12,25 @@ const inputBytesMax = 16_384
  * false on systems without `/proc`, where the command cannot tell.
  */
 export function hasOwnInput(): boolean {
-  const inputOf = (pid: number) => {
+  const identifyStdin = (pid: number) => {
     const { dev, ino } = statSync(`/proc/${pid}/fd/0`, { bigint: true })
     return `${dev}:${ino}`
   }
   try {
     // A process without a parent is the command of a container.
-    const caller = callerOf(process.ppid)
-    return caller === 0 || inputOf(caller) !== inputOf(process.pid)
+    const caller = findCallerPid(process.ppid)
+    return caller === 0 || identifyStdin(caller) !== identifyStdin(process.pid)
   } catch {
     return false
   }
 }
 
 /** Skips launchers such as `timeout` and bin/flags-mesh.js, whose arguments end with those of this process. */
-function callerOf(pid: number): number {
+function findCallerPid(pid: number): number {
   const words = `\0${process.argv.slice(2).join('\0')}\0`
   if (pid === 0 || !readFileSync(`/proc/${pid}/cmdline`, 'utf8').endsWith(words)) return pid
   const [, parent] = /^PPid:\s*(\d+)/m.exec(readFileSync(`/proc/${pid}/status`, 'utf8')) ?? []
-  return callerOf(Number(parent))
+  return findCallerPid(Number(parent))
 }
 
 /** Returns the start of standard input without surrounding white space, or '' if nothing arrives in time. */

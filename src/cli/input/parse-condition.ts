@@ -46,13 +46,13 @@ function isVersion(value: string | undefined): boolean {
  * Parses `country in DE,AT`, `segment KEY` or a JSON condition. Quoted values are strings, and so are all new values if
  * the flag's rules only compare that attribute with strings. Throws UsageError.
  */
-export function conditionOf(text: string, rules: unknown): unknown {
+export function parseCondition(text: string, rules: unknown): unknown {
   if (text.trimStart().startsWith('{')) return jsonCondition(text)
   const [, attribute, typed = '', list] = /^(\S+) +(\S+)(?: (.*))?$/s.exec(text.trim()) ?? []
   if (attribute === undefined) throw new UsageError(`Expected a quoted condition like "country in DE,AT", not ${text}.`)
-  const op = (isVersion(list) ? versionSymbols.get(typed) : undefined) ?? operatorOf(typed) ?? typed
+  const op = (isVersion(list) ? versionSymbols.get(typed) : undefined) ?? parseOperator(typed) ?? typed
   const meant = words.get(typed.toLowerCase()) ?? operatorNames.find((name) => areSimilar(name, typed))
-  if (attribute !== 'segment' && list !== undefined && operatorOf(typed) === undefined)
+  if (attribute !== 'segment' && list !== undefined && parseOperator(typed) === undefined)
     throw new UsageError(
       `"${typed}" is not an operator.${meant ? ` Use ${meant}.` : ''} All operators: ${operatorNames.filter((name) => !name.includes(':')).join(', ')}.`,
     )
@@ -69,9 +69,9 @@ export function conditionOf(text: string, rules: unknown): unknown {
 }
 
 /** Warns about a valid condition that probably does not mean what the user intended. */
-export function conditionMistakes(text: string, rules: unknown): string[] {
+export function findConditionMistakes(text: string, rules: unknown): string[] {
   const [name = '', typed = '', ...values] = text.trim().split(/\s+/)
-  const comparison = { op: operatorOf(typed) ?? typed, known: comparedValues(rules, name) }
+  const comparison = { op: parseOperator(typed) ?? typed, known: comparedValues(rules, name) }
   const comma = ambiguousComma(values.join(' '), comparison)
   const found = [...severalConditions(text), ...(comma === undefined ? [] : [`the value of ${name} ${typed} ${comma}`])]
   if (/^user(?:_?id)?$/i.test(name)) found.push(`${name} is an attribute. To match the user, use targetingKey`)
@@ -80,7 +80,7 @@ export function conditionMistakes(text: string, rules: unknown): string[] {
   return found
 }
 
-function operatorOf(typed: string): string | undefined {
+function parseOperator(typed: string): string | undefined {
   return symbols.get(typed) ?? operatorNames.find((name) => name.toLowerCase() === typed.toLowerCase())
 }
 
@@ -99,7 +99,7 @@ function severalConditions(text: string): string[] {
     .split(/\s+/)
   const at = words.findIndex((word, index) => {
     const [attribute, operator = ''] = words.slice(index + 1)
-    return conjunctions.has(word.toLowerCase()) && (attribute === 'segment' || operatorOf(operator) !== undefined)
+    return conjunctions.has(word.toLowerCase()) && (attribute === 'segment' || parseOperator(operator) !== undefined)
   })
   const advice = conjunctions.get(words[at]?.toLowerCase() ?? '')
   return advice === undefined ? [] : [`${text} is one condition. ${advice}`]

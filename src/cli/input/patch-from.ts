@@ -12,7 +12,7 @@ import { parseJson, parseTyped, plainValue } from '../../evaluation/model/values
  * type of the value, and for variations the type of the flag. An empty value removes the property. If a property has
  * several values, as in `set KEY $DEFAULTS $OTHERS`, the last one counts. Throws UsageError.
  */
-export function patchFrom(settings: readonly string[], type: FlagType, warn: Warn): Record<string, unknown> {
+export function parsePatch(settings: readonly string[], type: FlagType, warn: Warn): Record<string, unknown> {
   const patch: Record<string, unknown> = {}
   for (const setting of settings) {
     const [path, text] = splitSetting(setting) ?? []
@@ -21,7 +21,9 @@ export function patchFrom(settings: readonly string[], type: FlagType, warn: War
     const names = path.split('.')
     const isVariation = names[0] === 'variations' && names.length === 2
     const isRemoved = text === '' || text === 'null'
-    const value = isVariation ? () => variationValue(path, text, { type, warn }) : () => valueFor(names, text)
+    const value = isVariation
+      ? () => parseVariationValue(path, text, { type, warn })
+      : () => parsePropertyValue(names, text)
     if (put(patch, names, isRemoved ? null : value())) warn(multipleValues(path))
   }
   return patch
@@ -59,7 +61,7 @@ function put(patch: Record<string, unknown>, names: readonly string[], value: un
 }
 
 /** Returns the first interpretation that the property accepts. If none fits, the node reports on the first one. */
-function valueFor(names: readonly string[], text: string): unknown {
+function parsePropertyValue(names: readonly string[], text: string): unknown {
   if (/^rollout_?percentage$/i.test(names.at(-1) ?? '')) return parsePercentage(text) ?? text
   const json = parseTyped(text, 'json')
   const items = parseList(text)
@@ -90,7 +92,7 @@ interface Typing {
 /**
  * Parses a variation's value, treating invalid JSON as a string. Throws UsageError if it does not fit the flag's type.
  */
-export function variationValue(name: string, text: string, { type, warn }: Typing): Json {
+export function parseVariationValue(name: string, text: string, { type, warn }: Typing): Json {
   if (type === 'json' && /^\s*[[{]/.test(text) && parseJson(text) === undefined)
     warn(`${name} is the text ${text}, which is not JSON. Enclose JSON in single quotes`)
   const value = parseTyped(text, type)

@@ -35,13 +35,13 @@ interface Header {
  * Reads a table column. Without `asked`, picks the one whose header suggests user IDs. Throws UsageError unless exactly
  * one matches.
  */
-export function columnIn(rows: readonly string[], file: string, asked: string | undefined): Column {
-  const header = headerOf(rows, asked)
+export function readColumn(rows: readonly string[], file: string, asked: string | undefined): Column {
+  const header = findHeader(rows, asked)
   const { index, separator, names, matches } = header
   const [name, ...others] = matches
   if (name === undefined || others.length > 0)
     throw new UsageError(`${sourceName(file)} ${whyNoColumn(header, asked)}.`)
-  const body = rows.slice(index + 1).map((row) => cellsIn(row, separator))
+  const body = rows.slice(index + 1).map((row) => splitCells(row, separator))
   const at = names.indexOf(name)
   // Reports can end with comments.
   const filled = body.filter((row) => row[at] && !(row.length < names.length && row[0]?.startsWith('#')))
@@ -56,12 +56,12 @@ export function columnIn(rows: readonly string[], file: string, asked: string | 
 }
 
 /** Returns the first row with a matching name, or else the first one with several cells. A title has only one cell. */
-function headerOf(rows: readonly string[], asked: string | undefined): Header {
+function findHeader(rows: readonly string[], asked: string | undefined): Header {
   const candidates = rows.slice(0, headerRowsMax).map((row, index): Header => {
-    const count = (separator: string) => cellsIn(row, separator).length
+    const count = (separator: string) => splitCells(row, separator).length
     const [separator] = Object.keys(cells).toSorted((one, other) => count(other) - count(one)) as [string]
-    const names = cellsIn(row, separator)
-    return { index, separator, names, matches: matchesIn(names, asked) }
+    const names = splitCells(row, separator)
+    return { index, separator, names, matches: findMatchingNames(names, asked) }
   })
   const width = ({ names }: Header) => names.filter((name) => name !== '').length
   const isTitle = (row: Header, header: Header) => width(row) < width(header) || row.names[0]?.startsWith('#')
@@ -75,7 +75,7 @@ function headerOf(rows: readonly string[], asked: string | undefined): Header {
   return firstWide(named) ?? firstWide(candidates) ?? { index: 0, separator: ',', names: [], matches: [] }
 }
 
-function matchesIn(names: readonly string[], asked: string | undefined): readonly string[] {
+function findMatchingNames(names: readonly string[], asked: string | undefined): readonly string[] {
   if (asked === undefined) return names.filter((name) => findColumnName([name, '']) !== undefined)
   if (names.includes(asked)) return names.filter((name) => name === asked)
   const folded = (name: string) => name.toLowerCase().replaceAll(/[\s_-]/g, '')
@@ -90,7 +90,7 @@ function whyNoColumn({ names, matches }: Header, asked: string | undefined): str
 }
 
 /** Splits a row into cells, including empty ones. */
-function cellsIn(row: string, separator: string): readonly string[] {
+function splitCells(row: string, separator: string): readonly string[] {
   // With a separator before each cell, no match is empty.
   return [...`${separator}${row}`.matchAll(cells[separator] as RegExp)].map(([, quoted, plain = '']) => {
     const cell = quoted?.replaceAll('""', '"') ?? plain.trim()

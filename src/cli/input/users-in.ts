@@ -3,7 +3,7 @@ import { columnNames } from '../../base/text/column-name.ts'
 import { parseList } from '../../base/text/list-text.ts'
 import { UsageError } from '../../config/option-parser.ts'
 import { parseDigits } from '../../evaluation/model/values/whole-numbers.ts'
-import { columnIn, joinRows } from './table-column.ts'
+import { joinRows, readColumn } from './table-column.ts'
 import { sourceName } from './text-file.ts'
 
 const listMark = /^\s*[-*\u2022]\s+/
@@ -16,7 +16,7 @@ export interface FoundUsers {
 }
 
 /** Reads a JSON list, lines, or a column of a table. Throws UsageError. */
-export function usersIn(text: string, file: string, column?: string): FoundUsers {
+export function parseUsers(text: string, file: string, column?: string): FoundUsers {
   // Some systems write ids in braces: {3f2504e0-4f89-11d3-9a0c-0305e82c3301}.
   if (/^\s*(?:[[{]|```)/.test(text) && !/^\s*\{[\w-]+\}/.test(text)) return { users: usersInJson(text, file) }
   const filled = text.split(/[\r\n]+/).filter((row) => row.trim() !== '')
@@ -30,7 +30,7 @@ export function usersIn(text: string, file: string, column?: string): FoundUsers
   // An export without rows has only its header. Among other words, "user" can be a role.
   const isHeader = rows.length === 1 && lines.flat().some((cell) => columnNames.test(cell) && cell !== 'user')
   if (!isTable && !isHeader && column === undefined) return { users: [...new Set(lines.flat())] }
-  const { name, values, warnings } = columnIn(rows, file, column)
+  const { name, values, warnings } = readColumn(rows, file, column)
   return { users: [...new Set(values)], column: name, warnings }
 }
 

@@ -1,10 +1,10 @@
 import { describeNextStep, describeSettings } from '../../authoring/description/settings-text.ts'
 import { clusterNow } from '../../base/cluster-clock.ts'
 import type { Flag } from '../../evaluation/model/model.ts'
-import { utcTime } from './ago.ts'
+import { formatUtcTime } from './ago.ts'
 
 /** Summarizes what users get in an environment, and the next scheduled change. */
 export function describeState(flag: Flag, environment: string): string {
-  const next = describeNextStep(flag, environment, clusterNow(), utcTime)
+  const next = describeNextStep(flag, environment, clusterNow(), formatUtcTime)
   return `${describeSettings(flag, environment, clusterNow())}${next ? ` (${next})` : ''}`
 }

@@ -1,11 +1,11 @@
 import { describeImpact, listImpactLines } from '../../authoring/impact/describe-impact.ts'
 import type { Impact } from '../../authoring/impact/impact.ts'
 import { printable } from '../../base/text/printable.ts'
-import { utcTime } from './ago.ts'
+import { formatUtcTime } from './ago.ts'
 
 /** Returns '' without an impact, as from an older node. */
 export function formatImpact(impact: Impact | undefined, sectionsMax?: number): string {
-  const lines = impact ? listImpactLines(describeImpact(impact, utcTime, sectionsMax)) : []
+  const lines = impact ? listImpactLines(describeImpact(impact, formatUtcTime, sectionsMax)) : []
   return lines.map((line) => `${printable(line)}\n`).join('')
 }
 

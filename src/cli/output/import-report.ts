@@ -6,7 +6,7 @@ import { printable } from '../../base/text/printable.ts'
 import { type Difference, differencesMax, differenceText } from '../../catalog/model/document-diff.ts'
 import { joinPath, withoutUndefined } from '../../evaluation/model/values/well-formed.ts'
 import type { ApiResponse } from '../../schemas/responses.ts'
-import { utcTime } from './ago.ts'
+import { formatUtcTime } from './ago.ts'
 import { formatImpact, mergeImpacts } from './impact-text.ts'
 import { formatTable } from './table.ts'
 import type { Terminal } from './terminal.ts'
@@ -50,7 +50,7 @@ export interface ImportReport {
 }
 
 /** Returns the number of changed flags and segments. */
-export function changedBy({ flags, segments }: Pick<ImportReport, 'flags' | 'segments'>): number {
+export function countChanges({ flags, segments }: Pick<ImportReport, 'flags' | 'segments'>): number {
   return [flags, segments].reduce((sum, { created, updated, deleted }) => sum + created + updated + deleted, 0)
 }
 
@@ -61,7 +61,7 @@ function combine(first: Counts, second: Counts, sign: 1 | -1): Counts {
 }
 
 /** Combines the reports of two consecutive imports. */
-export function sumOf(first: ImportReport, second: ImportReport): ImportReport {
+export function mergeReports(first: ImportReport, second: ImportReport): ImportReport {
   const both = <T>(a: readonly T[] = [], b: readonly T[] = []) => {
     const all = new Map([...a, ...b].map((one) => [JSON.stringify(one), one]))
     return all.size > 0 ? [...all.values()] : undefined
@@ -84,13 +84,13 @@ export function sumOf(first: ImportReport, second: ImportReport): ImportReport {
 }
 
 /** Removes the changes in `part` from a report that includes them. */
-export function differenceOf(whole: ImportReport, part: ImportReport): ImportReport {
-  const nameOf = ({ kind, namespace, key }: Change) => `${kind} ${namespace} ${key}`
-  const known = new Set(part.changes?.map(nameOf))
-  const changes = whole.changes?.filter((change) => !known.has(nameOf(change)))
+export function subtractReport(whole: ImportReport, part: ImportReport): ImportReport {
+  const identifyChange = ({ kind, namespace, key }: Change) => `${kind} ${namespace} ${key}`
+  const known = new Set(part.changes?.map(identifyChange))
+  const changes = whole.changes?.filter((change) => !known.has(identifyChange(change)))
   const flags = combine(whole.flags, part.flags, -1)
   const segments = combine(whole.segments, part.segments, -1)
-  const total = changedBy({ flags, segments })
+  const total = countChanges({ flags, segments })
   return { ...whole, flags, segments, ...(changes && { changes, changesLeftOut: total - changes.length }) }
 }
 
@@ -110,11 +110,11 @@ export function describeReport(report: ImportReport, { columns }: Pick<Terminal,
     row('segments', segments),
   ])
   return [
-    report.impact && changedBy(report) > 0 ? `${formatImpact(report.impact)}\n` : '',
+    report.impact && countChanges(report) > 0 ? `${formatImpact(report.impact)}\n` : '',
     ...listByNamespace(changes, (change) => describeChange(change, columns === undefined ? listPaths : listSentences)),
     changesLeftOut > 0 ? `… and ${changesLeftOut} more changes\n` : '',
     ...listByNamespace(report.drift ?? [], (drift) => `drift: ${printable(describeDrift(drift))}\n`),
-    warningLines([...warnings, ...approvals.map(needsApproval)]),
+    warningLines([...warnings, ...approvals.map(formatApprovalWarning)]),
     ...skipped.map(({ path, message }) => `skipped: ${printable(`${path} ${message}`)}\n`),
     report.changedNamespaces ? `Namespaces with changes: ${printable(report.changedNamespaces.join(', '))}\n` : '',
     table,
@@ -137,7 +137,7 @@ function listByNamespace<Item extends Pick<Change, 'namespace'>>(
 }
 
 /** Returns a dry run's warning about a protected environment. */
-export function needsApproval({ environment }: { readonly environment: string }) {
+export function formatApprovalWarning({ environment }: { readonly environment: string }) {
   const message = 'requires approval: apply and import propose these changes'
   return { path: joinPath('environments', environment), message }
 }
@@ -149,7 +149,7 @@ function describeDrift({ kind, key, path, file, cluster }: Drift): string {
 
 function describeChange({ kind, key, change, before, after, differs = [] }: Change, list: typeof listPaths): string {
   const sign = { created: '+', updated: '~', deleted: '-' }[change]
-  const lines = before && after ? list(before, after) : summaryOf(differs)
+  const lines = before && after ? list(before, after) : summarizeDifferences(differs)
   return [`${sign} ${kind} ${key}`, ...lines, ''].join('\n')
 }
 
@@ -168,12 +168,14 @@ function listPaths(before: object, after: object): readonly string[] {
 
 /** Does the same in sentences. Details follow if a sentence lacks one, because people approve what they read. */
 function listSentences(before: object, after: object): readonly string[] {
-  return summarizeChanges(before, after, { atMs: clusterNow(), time: utcTime, lineTime: String }).flatMap((changed) => {
-    const { environment, summary, removed, added } = changed
-    const isComplete = [...removed, ...added].every((line) => summary.includes(line.replace(/^\d+\. /, '')))
-    const line = `    ${printable(environment ? `[${environment}] ${summary}` : summary)}`
-    return isComplete && !summary.includes('…') ? [line] : [line, ...listDetails(changed)]
-  })
+  return summarizeChanges(before, after, { atMs: clusterNow(), time: formatUtcTime, lineTime: String }).flatMap(
+    (changed) => {
+      const { environment, summary, removed, added } = changed
+      const isComplete = [...removed, ...added].every((line) => summary.includes(line.replace(/^\d+\. /, '')))
+      const line = `    ${printable(environment ? `[${environment}] ${summary}` : summary)}`
+      return isComplete && !summary.includes('…') ? [line] : [line, ...listDetails(changed)]
+    },
+  )
 }
 
 function listDetails({ removed, added }: ChangedSetting): readonly string[] {
@@ -181,8 +183,10 @@ function listDetails({ removed, added }: ChangedSetting): readonly string[] {
   return [...removed.map(signed('-')), ...added.map(signed('+'))]
 }
 
-function summaryOf(differs: readonly Difference[]): readonly string[] {
-  const textOf = (value: unknown) => printable(differenceText(value))
-  const lines = differs.map(({ path, before, after }) => `    ${path}: ${textOf(before)} -> ${textOf(after)}`)
+function summarizeDifferences(differs: readonly Difference[]): readonly string[] {
+  const formatDifference = (value: unknown) => printable(differenceText(value))
+  const lines = differs.map(
+    ({ path, before, after }) => `    ${path}: ${formatDifference(before)} -> ${formatDifference(after)}`,
+  )
   return differs.length < differencesMax ? lines : [...lines, '    … and possibly more']
 }

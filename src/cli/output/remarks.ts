@@ -8,7 +8,7 @@ const exemptions = {
 }
 
 /** Returns the reason of a change, who approved it, and whether a concurrent change replaced it. */
-export function remarksOf({
+export function formatRemarks({
   reason = '',
   approval,
   conflict,

@@ -10,7 +10,7 @@ import type { Session } from '../connection/session.ts'
  * Returns patches for the flags that require a variation which these patches rename. Without them, such flags would
  * serve their off variation to all users.
  */
-export async function renamedDependents(
+export async function buildDependentPatches(
   { api, namespace }: Session,
   patches: ReadonlyMap<string, object>,
 ): Promise<ReadonlyMap<string, object>> {

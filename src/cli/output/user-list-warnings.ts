@@ -19,13 +19,13 @@ export function convertedIdWarnings(users: readonly string[]): readonly string[]
 }
 
 /**
- * Warns if a report's title, header, comments or totals were read as users. `commandFor` returns the command that fixes
- * the segment.
+ * Warns if a report's title, header, comments or totals were read as users. `formatCommand` returns the command that
+ * fixes the segment.
  */
 export function reportLineWarnings(
   users: readonly string[],
   isFile: boolean,
-  commandFor: (options: string) => string,
+  formatCommand: (options: string) => string,
 ): readonly string[] {
   // An empty text stands for the missing users after a header.
   const header = findColumnName(isFile ? [...users, ''] : users)
@@ -37,7 +37,7 @@ export function reportLineWarnings(
     .slice(0, 2 * titleLinesMax)
   if (lines.length === 0) return []
   const quoted = lines.map((line) => JSON.stringify(line))
-  const removal = commandFor(`--remove ${lines.map((line) => JSON.stringify(formatList([line]))).join(' ')}`)
+  const removal = formatCommand(`--remove ${lines.map((line) => JSON.stringify(formatList([line]))).join(' ')}`)
   if (lines.length > 1) return [`${quoted.join(', ')} look like lines of a report, not users. Remove them: ${removal}`]
   return [
     `${quoted[0]} looks like ${at === -1 ? 'a line of a report' : 'the header of a column'}. Remove it: ${removal}`,

@@ -6,7 +6,7 @@ import type { Flag } from '../../evaluation/model/model.ts'
 import { joinPath } from '../../evaluation/model/values/well-formed.ts'
 
 /** Formats a write's warnings. Given an environment, omits warnings that another one only exists in this flag. */
-export function warningsOf(response: unknown, environment?: string): string {
+export function formatWriteWarnings(response: unknown, environment?: string): string {
   const { warnings = [] } = response as { readonly warnings?: readonly Warning[] }
   const isOther = ({ code, path }: Warning) =>
     environment !== undefined && code === 'ENVIRONMENT_NAMED_ALONE' && path !== joinPath('environments', environment)

@@ -6,7 +6,7 @@ import { abbreviateList } from '../../base/text/list-text.ts'
 import { printable } from '../../base/text/printable.ts'
 import { personPrefix } from '../../catalog/audit-log/log-entry.ts'
 import { CommandError } from '../../cli/command-error.ts'
-import { pathOf } from '../../cli/connection/api-client.ts'
+import { buildApiPath } from '../../cli/connection/api-client.ts'
 import { describeSearch } from '../../cli/connection/describe-search.ts'
 import {
   addConnectionOptions,
@@ -15,14 +15,14 @@ import {
   type Session,
   type Start,
 } from '../../cli/connection/session.ts'
-import { ago, utcTime } from '../../cli/output/ago.ts'
-import { restrictedPlace } from '../../cli/output/change-text.ts'
+import { formatAgo, formatUtcTime } from '../../cli/output/ago.ts'
+import { describeRestrictionScope } from '../../cli/output/change-text.ts'
 import { formatImpact } from '../../cli/output/impact-text.ts'
 import { describeReport, listPlannedChanges } from '../../cli/output/import-report.ts'
 import { formatPlan } from '../../cli/output/plan.ts'
 import { formatList } from '../../cli/output/table.ts'
 import type { Terminal } from '../../cli/output/terminal.ts'
-import { warningsOf } from '../../cli/output/warnings-of.ts'
+import { formatWriteWarnings } from '../../cli/output/warnings-of.ts'
 import { UsageError } from '../../config/option-parser.ts'
 import { sameJson } from '../../evaluation/model/values/same-json.ts'
 import type { ApiResponse } from '../../schemas/responses.ts'
@@ -62,7 +62,7 @@ export function addProtectCommand(program: Command, start: Start): void {
       }
       if (approvals === 0)
         throw new CommandError('--approvals must be at least 1. To require no approval, use --remove.')
-      const target = { path: pathOf('protections', environment), query: { namespace, reason } }
+      const target = { path: buildApiPath('protections', environment), query: { namespace, reason } }
       if (remove) {
         await api.request({ method: 'DELETE', ...target })
         return print({ removed: environment }, () => `Changes to ${environment} need no approval.\n`)
@@ -70,7 +70,7 @@ export function addProtectCommand(program: Command, start: Start): void {
       const response = await api.request({ method: 'PUT', ...target, body: JSON.stringify({ approvals }) })
       const made = response as Protection
       const people = made.approvals === 1 ? 'another person' : `${made.approvals} other people`
-      await print(made, () => `Changes to ${restrictedPlace(made)} need approval from ${people}.\n`)
+      await print(made, () => `Changes to ${describeRestrictionScope(made)} need approval from ${people}.\n`)
     }),
   )
 }
@@ -100,7 +100,7 @@ export function addProposalCommands(program: Command, start: Start): void {
     start(async ({ api, print, terminal }, id: string) => {
       const proposal = (await api.request({
         method: 'GET',
-        path: pathOf('proposals', id),
+        path: buildApiPath('proposals', id),
         optionalQuery: { impact: 'true' },
       })) as Proposal
       await print(proposal, () => describeProposal(proposal, terminal))
@@ -115,7 +115,7 @@ export function addProposalCommands(program: Command, start: Start): void {
       .option('--comment <text>', 'comment for the author')
       .action(
         start(async (session, id: string, { comment }: { readonly comment?: string }) => {
-          await decide(session, pathOf('proposals', id, verb), { body: JSON.stringify({ comment }) })
+          await decide(session, buildApiPath('proposals', id, verb), { body: JSON.stringify({ comment }) })
           if (verb === 'decline' && !comment?.trim())
             session.warn('the author will not know what to change. Run the command again with --comment')
         }),
@@ -127,13 +127,13 @@ export function addProposalCommands(program: Command, start: Start): void {
     .action(
       start((session, id: string, options: { readonly emergency?: boolean; readonly reason?: string }) => {
         const emergency = options.emergency ? 'true' : undefined
-        return decide(session, pathOf('proposals', id, 'apply'), { query: { emergency, reason: options.reason } })
+        return decide(session, buildApiPath('proposals', id, 'apply'), { query: { emergency, reason: options.reason } })
       }),
     )
 
   withId('withdraw', 'delete a proposal').action(
     start(async ({ api, print }, id: string) => {
-      await api.request({ method: 'DELETE', path: pathOf('proposals', id) })
+      await api.request({ method: 'DELETE', path: buildApiPath('proposals', id) })
       await print({ withdrawn: id }, () => `Withdrew ${id}.\n`)
     }),
   )
@@ -150,7 +150,9 @@ async function decide(
   const isOverruled = proposal.warnings?.some(({ code }) => code === 'STOP_HOLDS')
   const applied = isOverruled ? 'Applied, except where a switch-off overrides it.' : 'Applied.'
   await print(proposal, () =>
-    state === 'applied' ? `${applied}\n${warningsOf(proposal)}` : `The proposal is ${state}, with ${approvals}.\n`,
+    state === 'applied'
+      ? `${applied}\n${formatWriteWarnings(proposal)}`
+      : `The proposal is ${state}, with ${approvals}.\n`,
   )
 }
 
@@ -174,7 +176,7 @@ function proposalsTable(proposals: readonly Proposal[]): string {
         changes.length > 3 ? abbreviateList(listChangedKeys(changes), 1) : listChangedKeys(changes).join(),
         [...new Set(environments.map(({ environment }) => environment))].join(),
         reason,
-        `${ago(clusterNow() - Date.parse(createdAt))} by ${author.name}`,
+        `${formatAgo(clusterNow() - Date.parse(createdAt))} by ${author.name}`,
       ]),
     ],
     'No open proposals.',
@@ -192,7 +194,7 @@ function plansOf(proposal: Proposal): readonly string[] {
   return changedFlags(proposal)
     .filter((change) => addsSteps(change, 0))
     .map(({ after, environment }) =>
-      formatPlan(after.key, environment, describeSchedule(after, environment, start, utcTime)),
+      formatPlan(after.key, environment, describeSchedule(after, environment, start, formatUtcTime)),
     )
 }
 

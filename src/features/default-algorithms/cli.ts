@@ -1,5 +1,5 @@
 import { Argument, type Command } from 'commander'
-import { pathOf } from '../../cli/connection/api-client.ts'
+import { buildApiPath } from '../../cli/connection/api-client.ts'
 import { addConnectionOptions, reasonOption, type Start } from '../../cli/connection/session.ts'
 import { formatTable } from '../../cli/output/table.ts'
 import { defaultAlgorithms } from './model/with-default-algorithm.ts'
@@ -20,7 +20,7 @@ export function addDefaultAlgorithmCommand(program: Command, start: Start): void
         const response = await api.request({ method: 'GET', path: '/default-algorithms', query: { namespace } })
         return print(response, () => tableOf(response as AlgorithmList))
       }
-      const path = pathOf('default-algorithms', namespace ?? 'default')
+      const path = buildApiPath('default-algorithms', namespace ?? 'default')
       const setting = await api.request({ method: 'PUT', path, query: { reason }, body: JSON.stringify({ algorithm }) })
       await print(setting, () => `New percentages use the algorithm ${algorithm}. Existing ones keep their users.\n`)
     }),

@@ -1,9 +1,9 @@
 import type { Command } from 'commander'
-import { pathOf } from '../../cli/connection/api-client.ts'
+import { buildApiPath } from '../../cli/connection/api-client.ts'
 import { describeSearch } from '../../cli/connection/describe-search.ts'
 import { addConnectionOptions, reasonOption, type Start } from '../../cli/connection/session.ts'
 import { parseTime } from '../../cli/input/time-options.ts'
-import { restrictedPlace } from '../../cli/output/change-text.ts'
+import { describeRestrictionScope } from '../../cli/output/change-text.ts'
 import { formatTable } from '../../cli/output/table.ts'
 import { UsageError } from '../../config/option-parser.ts'
 import type { ListedFreeze as Freeze } from './routes.ts'
@@ -35,7 +35,7 @@ export function addFreezeCommand(program: Command, start: Start): void {
         const searched = freezes.length === 0 ? await describeSearch({ api, namespace }, { covers: 'namespaces' }) : ''
         return print(response, () => tableOf(freezes) + searched)
       }
-      const target = { path: pathOf('freezes', environment), query: { namespace, reason } }
+      const target = { path: buildApiPath('freezes', environment), query: { namespace, reason } }
       if (remove) {
         await api.request({ method: 'DELETE', ...target })
         return print({ removed: environment }, () => `Removed the freeze on ${environment}.\n`)
@@ -45,7 +45,7 @@ export function addFreezeCommand(program: Command, start: Start): void {
       await print(
         made,
         () =>
-          `${restrictedPlace(made)} is frozen from ${made.from} until ${made.until}. You can still turn flags off and pause releases.\n`,
+          `${describeRestrictionScope(made)} is frozen from ${made.from} until ${made.until}. You can still turn flags off and pause releases.\n`,
       )
     }),
   )

@@ -1,6 +1,6 @@
 import type { Command } from 'commander'
 import { printable } from '../../base/text/printable.ts'
-import { pathOf } from '../../cli/connection/api-client.ts'
+import { buildApiPath } from '../../cli/connection/api-client.ts'
 import { addConnectionOptions, reasonOption, type Start } from '../../cli/connection/session.ts'
 import { formatTable } from '../../cli/output/table.ts'
 import type { PatternList } from './routes.ts'
@@ -20,7 +20,7 @@ export function addKeyPatternCommand(program: Command, start: Start): void {
     .addOption(reasonOption())
   addConnectionOptions(command, 'namespace').action(
     start(async ({ api, print, namespace }, pattern: string | undefined, { remove, reason }: KeyPatternOptions) => {
-      const target = { path: pathOf('key-patterns', namespace ?? 'default'), query: { reason } }
+      const target = { path: buildApiPath('key-patterns', namespace ?? 'default'), query: { reason } }
       if (remove) {
         await api.request({ method: 'DELETE', ...target })
         return print({ removed: namespace ?? 'default' }, () => 'New flags and segments can have any key.\n')

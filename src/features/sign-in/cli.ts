@@ -1,8 +1,8 @@
 import { type Command, Option } from 'commander'
 import { roles } from '../../base/roles.ts'
 import { RejectedError } from '../../cli/command-error.ts'
-import { roleText } from '../../cli/commands/access/keys.ts'
-import { type ApiClient, pathOf } from '../../cli/connection/api-client.ts'
+import { formatRole } from '../../cli/commands/access/keys.ts'
+import { type ApiClient, buildApiPath } from '../../cli/connection/api-client.ts'
 import { addConnectionOptions, reasonOption, type Start } from '../../cli/connection/session.ts'
 import { formatList } from '../../cli/output/table.ts'
 import { UsageError } from '../../config/option-parser.ts'
@@ -60,7 +60,7 @@ export function addPeopleCommands(program: Command, start: Start): void {
   addConnectionOptions(remove).action(
     start(async ({ api, print, warn }, id: string, { yes }: { readonly yes?: boolean }) => {
       const { grants } = (await api.request({ method: 'GET', path: '/grants' })) as GrantList
-      await api.request({ method: 'DELETE', path: pathOf('grants', id) })
+      await api.request({ method: 'DELETE', path: buildApiPath('grants', id) })
       await print({ removed: id }, () => `Removed ${id}.\n`)
       if (!yes && grants.some((grant) => grant.id === id && grant.own))
         warn(
@@ -76,7 +76,7 @@ export function addPeopleCommands(program: Command, start: Start): void {
     .addOption(reasonOption())
   addConnectionOptions(end).action(
     start(async ({ api, print, warn }, name: string, { reason }: { readonly reason?: string }) => {
-      await api.request({ method: 'DELETE', path: pathOf('sessions', name), query: { reason } })
+      await api.request({ method: 'DELETE', path: buildApiPath('sessions', name), query: { reason } })
       const unknown = await whyUnknown(api, name)
       if (unknown !== undefined) warn(unknown)
       await print({ ended: name }, () => (unknown === undefined ? `Ended the sessions of ${name}.\n` : ''))
@@ -110,7 +110,7 @@ function tableOf(grants: readonly ListedGrant[]): string {
       ...grants.map(({ id, claim, value, namespaces, environments, issuer = 'sign-in', createdBy, ...rights }) => [
         id,
         `${claim}=${value}`,
-        roleText(rights),
+        formatRole(rights),
         namespaces?.join() ?? 'all',
         environments?.join() ?? 'all',
         issuer,

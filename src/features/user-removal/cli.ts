@@ -2,12 +2,12 @@ import type { Command } from 'commander'
 import { parseList } from '../../base/text/list-text.ts'
 import { printable } from '../../base/text/printable.ts'
 import { CommandError } from '../../cli/command-error.ts'
-import { pathOf } from '../../cli/connection/api-client.ts'
+import { buildApiPath } from '../../cli/connection/api-client.ts'
 import { describeSearch } from '../../cli/connection/describe-search.ts'
 import { DryRunOption } from '../../cli/connection/dry-run.ts'
 import { readAvailable } from '../../cli/connection/read-optional.ts'
 import { addConnectionOptions, reasonOption, type Session, type Start } from '../../cli/connection/session.ts'
-import { confirmed } from '../../cli/input/confirm.ts'
+import { requireConfirmation } from '../../cli/input/confirm.ts'
 import { formatTable } from '../../cli/output/table.ts'
 import type { FlagDefinition, SegmentDefinition } from '../../evaluation/model/model.ts'
 import type { OpenProposal } from './model/find-user.ts'
@@ -52,7 +52,7 @@ export function addUserCommand(program: Command, start: Start): void {
         return checkRemoved(user, remove ? places : [])
       }
       terminal.err(tableOf(id, removable))
-      await confirmed(`Remove ${id} from these places?`, terminal, yes)
+      await requireConfirmation(`Remove ${id} from these places?`, terminal, yes)
       const request = { path: '/users/remove', query: { namespace, reason }, body: JSON.stringify(user) }
       const { removed, left } = (await api.request({ method: 'POST', ...request })) as Removal
       const rest = left.length === 0 ? '' : `\n${byHand(id, left)}`
@@ -79,7 +79,7 @@ async function placesOf({ api, namespace }: Session, user: User): Promise<readon
   for (const resource of segments) withoutUser(user, { kind: 'segment', resource }, places)
   const open = await readAvailable<{ readonly proposals: readonly OpenProposal[] }>(api, '/proposals', { namespace })
   for (const { id } of open?.proposals ?? []) {
-    const proposal = await readAvailable<OpenProposal>(api, pathOf('proposals', id), {})
+    const proposal = await readAvailable<OpenProposal>(api, buildApiPath('proposals', id), {})
     if (proposal) places.push(...placesInProposal(user, proposal))
   }
   return places

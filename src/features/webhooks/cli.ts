@@ -1,6 +1,6 @@
 import { type Command, Option } from 'commander'
 import { CommandError } from '../../cli/command-error.ts'
-import { pathOf } from '../../cli/connection/api-client.ts'
+import { buildApiPath } from '../../cli/connection/api-client.ts'
 import { addConnectionOptions, type Session, type Start } from '../../cli/connection/session.ts'
 import { formatList } from '../../cli/output/table.ts'
 import { describeScope } from './model/describe-scope.ts'
@@ -71,18 +71,18 @@ export function addWebhookCommands(program: Command, start: Start): void {
 
   byId('remove', 'delete a webhook').action(
     start(async ({ api, print }, id: string) => {
-      await api.request({ method: 'DELETE', path: pathOf('hooks', id) })
+      await api.request({ method: 'DELETE', path: buildApiPath('hooks', id) })
       await print({ removed: id }, () => `Removed ${id}.\n`)
     }),
   )
 
   byId('test', 'send a test message and show the response').action(
-    start((session, id: string) => sendTo(session, pathOf('hooks', id, 'test'))),
+    start((session, id: string) => sendTo(session, buildApiPath('hooks', id, 'test'))),
   )
 
   byId('deliveries', 'list the last 20 deliveries and their responses').action(
     start(async ({ api, print }, id: string) => {
-      const path = pathOf('hooks', id, 'deliveries')
+      const path = buildApiPath('hooks', id, 'deliveries')
       const response = (await api.request({ method: 'GET', path })) as DeliveriesResponse
       const rows = response.deliveries.map(({ id, at, type, key = '', answer, nextAt = '' }) => [
         ...[id, at, type, key, answer, nextAt],
@@ -100,7 +100,7 @@ export function addWebhookCommands(program: Command, start: Start): void {
     .argument('<message>', 'ID from flags-mesh webhooks deliveries')
     .action(
       start((session, id: string, message: string) =>
-        sendTo(session, pathOf('hooks', id, 'deliveries', message, 'again')),
+        sendTo(session, buildApiPath('hooks', id, 'deliveries', message, 'again')),
       ),
     )
 }

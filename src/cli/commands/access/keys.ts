@@ -3,11 +3,11 @@ import type { Warning } from '../../../authoring/warnings/warnings.ts'
 import { clusterNow } from '../../../base/cluster-clock.ts'
 import { alertActions, keyRoles } from '../../../catalog/access/api-keys.ts'
 import type { ApiResponse } from '../../../schemas/responses.ts'
-import { pathOf } from '../../connection/api-client.ts'
+import { buildApiPath } from '../../connection/api-client.ts'
 import { addConnectionOptions, parseCount, type Start } from '../../connection/session.ts'
 import { readText } from '../../input/text-file.ts'
 import { parseTime } from '../../input/time-options.ts'
-import { ago } from '../../output/ago.ts'
+import { formatAgo } from '../../output/ago.ts'
 import { formatList } from '../../output/table.ts'
 
 type Key = ApiResponse<'keys'>['keys'][number]
@@ -35,7 +35,7 @@ export function addKeyCommands(program: Command, start: Start): void {
   ).action(
     start(async ({ api, print }) => {
       const response = await api.request({ method: 'GET', path: '/keys' })
-      await print(response, () => tableOf((response as { keys: readonly Key[] }).keys))
+      await print(response, () => formatKeys((response as { keys: readonly Key[] }).keys))
     }),
   )
 
@@ -104,7 +104,7 @@ export function addKeyCommands(program: Command, start: Start): void {
     .argument('<id>', 'ID from flags-mesh keys list')
   addConnectionOptions(revoke).action(
     start(async ({ api, print }, id: string) => {
-      await api.request({ method: 'DELETE', path: pathOf('keys', id) })
+      await api.request({ method: 'DELETE', path: buildApiPath('keys', id) })
       await print({ revoked: id }, () => `Revoked ${id} on all nodes.\n`)
     }),
   )
@@ -113,13 +113,13 @@ export function addKeyCommands(program: Command, start: Start): void {
 const countedMs = 90 * 86_400_000
 
 /** Returns when a key was last used. Nodes remember this for 90 days. */
-function lastUseOf({ createdAt, lastUsedAt }: Pick<Key, 'createdAt' | 'lastUsedAt'>): string {
-  if (lastUsedAt !== undefined) return ago(clusterNow() - Date.parse(lastUsedAt))
+function formatLastUse({ createdAt, lastUsedAt }: Pick<Key, 'createdAt' | 'lastUsedAt'>): string {
+  if (lastUsedAt !== undefined) return formatAgo(clusterNow() - Date.parse(lastUsedAt))
   return clusterNow() - Date.parse(createdAt) < countedMs ? 'never' : 'not in 90 days'
 }
 
 /** Formats a role, noting whether it bypasses approvals. */
-export function roleText({
+export function formatRole({
   role,
   reviewed,
 }: {
@@ -129,7 +129,7 @@ export function roleText({
   return reviewed ? `${role} (reviewed)` : role
 }
 
-function tableOf(keys: readonly Key[]): string {
+function formatKeys(keys: readonly Key[]): string {
   return formatList(
     [
       ['ID', 'NAME', 'ROLE', 'NAMESPACES', 'ENVIRONMENTS', 'EXPIRES', 'CREATED', 'BY', 'LAST USED'],
@@ -140,13 +140,13 @@ function tableOf(keys: readonly Key[]): string {
           ? `${key.role}: ${key.alert.flag} ${key.alert.action}`
           : key.browser
             ? `${key.role} (browser)`
-            : roleText(key),
+            : formatRole(key),
         key.namespaces?.join() ?? 'all',
         key.environments?.join() ?? 'all',
         key.expiresAt ?? 'never',
         key.createdAt,
         key.createdBy,
-        lastUseOf(key),
+        formatLastUse(key),
       ]),
     ],
     'There are no API keys. Create one: flags-mesh keys create NAME --role evaluate',

@@ -1,10 +1,10 @@
 import type { Command } from 'commander'
 import { CommandError, RejectedError } from '../../command-error.ts'
 import { createApiClient } from '../../connection/api-client.ts'
-import { noProfile, type Profile, profilesFile, readProfiles, writeProfiles } from '../../connection/profiles.ts'
+import { type Profile, profileNotFound, profilesFile, readProfiles, writeProfiles } from '../../connection/profiles.ts'
 import { addConnectionOptions, type Start } from '../../connection/session.ts'
-import { openBrowser, providerOf, signIn } from '../../connection/sign-in.ts'
-import { loginKey } from '../../input/login-key.ts'
+import { fetchProvider, openBrowser, signIn } from '../../connection/sign-in.ts'
+import { readLoginKey } from '../../input/login-key.ts'
 import { formatList } from '../../output/table.ts'
 import type { Terminal } from '../../output/terminal.ts'
 
@@ -35,12 +35,12 @@ export function addLoginCommands(program: Command, start: Start, env: NodeJS.Pro
     )
     .action(async (url: string, { name, signIn: isSignIn, readKey, use, namespace, environment }: LoginOptions) => {
       const api = createApiClient({ urls: url })
-      const issuer = env.FLAGS_API_KEY || isSignIn ? null : await providerOf(api)
+      const issuer = env.FLAGS_API_KEY || isSignIn ? null : await fetchProvider(api)
       const whoami = (apiKey: string | undefined) =>
         createApiClient({ urls: url, apiKey }).request({ method: 'GET', path: '/whoami' })
       const given = isSignIn
         ? ''
-        : await loginKey({
+        : await readLoginKey({
             variable: env.FLAGS_API_KEY,
             request: readKey ? 'stated' : use === false ? 'implied' : undefined,
             issuer,
@@ -93,7 +93,7 @@ function addProfileCommands(program: Command, env: NodeJS.ProcessEnv, terminal: 
       const { current, profiles } = readProfiles(env)
       const gone = name ?? current
       if (gone === undefined || !Object.hasOwn(profiles, gone))
-        throw new CommandError(gone === undefined ? 'There is no current profile.' : noProfile(gone, profiles))
+        throw new CommandError(gone === undefined ? 'There is no current profile.' : profileNotFound(gone, profiles))
       const { [gone]: deleted, ...left } = profiles
       writeProfiles({ ...(current !== gone && current !== undefined && { current }), profiles: left }, env)
       const hasKey = deleted?.apiKey !== undefined && deleted.session === undefined
@@ -108,7 +108,7 @@ function addProfileCommands(program: Command, env: NodeJS.ProcessEnv, terminal: 
     .action((name: string | undefined) => {
       const held = readProfiles(env)
       if (name !== undefined) {
-        if (!Object.hasOwn(held.profiles, name)) throw new CommandError(noProfile(name, held.profiles))
+        if (!Object.hasOwn(held.profiles, name)) throw new CommandError(profileNotFound(name, held.profiles))
         writeProfiles({ ...held, current: name }, env)
       }
       const current = name ?? held.current

@@ -51,14 +51,14 @@ export function addAuditCommands(program: Command, start: Start): void {
       if (environment !== undefined) await warnOfUnknownEnvironment(session, environment)
       const isAsked = (entry: Entry) => environment === undefined || reachesEnvironment(entry, environment)
       const { entries, hasMore } = await collect(api, { namespace, key, actor, from, to }, Number(limit), isAsked)
-      const nameOf = await readNodeNames(session)
+      const getNodeName = await readNodeNames(session)
       const isFiltered = [key, actor, environment, from, to].some((filter) => filter !== undefined)
       const empty = isFiltered
         ? 'No matching changes.'
         : 'Nothing has changed yet. Create a flag: flags-mesh create KEY'
       const searched = entries.length === 0 ? await describeSearch(session, { covers: 'namespaces', environment }) : ''
       await print({ entries }, () =>
-        entries.length > 0 ? tableOf(entries, nameOf, terminal.columns) : `${empty}\n${searched}`,
+        entries.length > 0 ? formatEntries(entries, getNodeName, terminal.columns) : `${empty}\n${searched}`,
       )
       if (hasMore) warn(`these are the newest ${limit} changes: for earlier ones, set --limit or --to`)
     }),
@@ -107,11 +107,15 @@ async function collect(
   return { entries: entries.slice(0, limit), hasMore: cursor !== undefined || entries.length > limit }
 }
 
-function tableOf(entries: readonly Entry[], nameOf: (node: string) => string, columns: number | undefined): string {
+function formatEntries(
+  entries: readonly Entry[],
+  getNodeName: (node: string) => string,
+  columns: number | undefined,
+): string {
   const rows = entries.map((entry) => {
     const { at, actor, node, kind, namespace, key, version } = entry
     const what = `${kind} ${!namespace || namespace === 'default' ? '' : `${namespace}/`}${key}`
-    return [at, actor.name, actor.from, nameOf(node), changeVerb(entry), what, version, entryDetails(entry)]
+    return [at, actor.name, actor.from, getNodeName(node), changeVerb(entry), what, version, entryDetails(entry)]
   })
   return formatLog([['AT', 'WHO', 'FROM', 'NODE', 'CHANGE', 'WHAT', 'VERSION', 'DETAILS'], ...rows], columns)
 }

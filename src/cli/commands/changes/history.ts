@@ -4,15 +4,15 @@ import { pageEntriesMax } from '../../../base/limits.ts'
 import { formerKeyIn } from '../../../evaluation/model/rename-reason.ts'
 import type { ApiResponse } from '../../../schemas/responses.ts'
 import { RejectedError } from '../../command-error.ts'
-import { pathOf } from '../../connection/api-client.ts'
+import { buildApiPath } from '../../connection/api-client.ts'
 import { DryRunOption } from '../../connection/dry-run.ts'
 import { readNodeNames } from '../../connection/read-node-names.ts'
 import { resolveNamespace } from '../../connection/resolve-namespace.ts'
 import { addConnectionOptions, reasonOption, type Session, type Start } from '../../connection/session.ts'
 import { entryDetails } from '../../output/entry-details.ts'
-import { remarksOf } from '../../output/remarks.ts'
+import { formatRemarks } from '../../output/remarks.ts'
 import { formatLog } from '../../output/table.ts'
-import { warningsOf } from '../../output/warnings-of.ts'
+import { formatWriteWarnings } from '../../output/warnings-of.ts'
 
 /** `history KEY` and `rollback KEY VERSION`. */
 export function addHistoryCommands(program: Command, start: Start): void {
@@ -22,13 +22,13 @@ export function addHistoryCommands(program: Command, start: Start): void {
     .description("list a flag's versions, newest first")
   addConnectionOptions(history, 'namespace').action(
     start(async (session, key: string) => {
-      const { answer, versions, table } = await historyOf(session, key)
+      const { answer, versions, table } = await fetchHistory(session, key)
       const earlier = [] as object[]
       const tables = [table]
       let oldest = versions.at(-1)
       for (let former = formerKeyIn(oldest?.reason); former !== undefined; former = formerKeyIn(oldest?.reason)) {
         // The former key can still exist, with later changes of its own.
-        const before = await historyOf(session, former, oldest?.at).catch(ignoreMissing)
+        const before = await fetchHistory(session, former, oldest?.at).catch(ignoreMissing)
         if (!before) break
         earlier.push({ key: former, versions: before.versions })
         tables.push(`As ${former}:\n${before.table}`)
@@ -50,20 +50,20 @@ export function addHistoryCommands(program: Command, start: Start): void {
     .addOption(reasonOption())
   addConnectionOptions(rollback, 'namespace').action(
     start(async ({ api, namespace, print }, key: string, version: string, { reason }: { reason?: string }) => {
-      const path = pathOf('flags', key, 'rollback')
+      const path = buildApiPath('flags', key, 'rollback')
       const body = JSON.stringify({ version, reason })
       const response = await api.request({ method: 'POST', path, query: { namespace }, body })
       const now = (response as { readonly version: string }).version
       const text = `Restored ${key} from version ${version}. The new version is ${now}.\n`
-      await print(response, () => `${text}${warningsOf(response)}`)
+      await print(response, () => `${text}${formatWriteWarnings(response)}`)
     }),
   )
 }
 
 /** Returns the versions of a flag, newest first, and a table of them. With `before`, only those before this time. */
-async function historyOf(session: Session, key: string, before?: string) {
+async function fetchHistory(session: Session, key: string, before?: string) {
   const { api, namespace, terminal } = session
-  const path = pathOf('flags', key, 'history')
+  const path = buildApiPath('flags', key, 'history')
   const answer = (await api.request({ method: 'GET', path, query: { namespace } })) as ApiResponse<'history'>
   const versions = answer.versions.filter(({ at }) => before === undefined || at < before)
   const query = {
@@ -76,7 +76,7 @@ async function historyOf(session: Session, key: string, before?: string) {
   const rows = versions.map((one) => {
     // A scheduled step has the version of the write that has planned it.
     const entry = log.entries.find(({ version, at }) => version === one.version && at === one.at)
-    const [change, details] = entry ? [changeVerb(entry), entryDetails(entry)] : [one.change, remarksOf(one)]
+    const [change, details] = entry ? [changeVerb(entry), entryDetails(entry)] : [one.change, formatRemarks(one)]
     return [one.version, one.at, one.actor.name, nameOf(one.node), change, details]
   })
   const table = formatLog([['VERSION', 'AT', 'WHO', 'NODE', 'CHANGE', 'DETAILS'], ...rows], terminal.columns)

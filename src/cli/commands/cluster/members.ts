@@ -1,9 +1,9 @@
 import type { Command } from 'commander'
 import { formatRoundTrip, groupByRegion } from '../../../base/regions.ts'
 import type { ApiResponse } from '../../../schemas/responses.ts'
-import { pathOf } from '../../connection/api-client.ts'
+import { buildApiPath } from '../../connection/api-client.ts'
 import { addConnectionOptions, type Start } from '../../connection/session.ts'
-import { ago, clockOffset } from '../../output/ago.ts'
+import { formatAgo, formatClockOffset } from '../../output/ago.ts'
 import { formatTable } from '../../output/table.ts'
 
 type MeshResponse = ApiResponse<'mesh'>
@@ -13,7 +13,7 @@ export function addMemberCommands(program: Command, start: Start): void {
   addConnectionOptions(program.command('members').description('list the nodes in the cluster')).action(
     start(async ({ api, print }) => {
       const mesh = (await api.request({ method: 'GET', path: '/mesh' })) as MeshResponse
-      await print(mesh, () => `${tableOf(mesh)}${(mesh.hints ?? []).map((hint) => `\n${hint}\n`).join('')}`)
+      await print(mesh, () => `${formatMembers(mesh)}${(mesh.hints ?? []).map((hint) => `\n${hint}\n`).join('')}`)
     }),
   )
 
@@ -29,25 +29,25 @@ export function addMemberCommands(program: Command, start: Start): void {
       const dead = named.filter(({ state }) => state === 'dead')
       const ids = (dead.length > 0 ? dead : named).map(({ id }) => id)
       for (const id of ids.length > 0 ? ids : [node])
-        await api.request({ method: 'DELETE', path: pathOf('mesh', 'members', id) })
+        await api.request({ method: 'DELETE', path: buildApiPath('mesh', 'members', id) })
       await print({ forgotten: node }, () => `Removed ${node} from the cluster.\n`)
     }),
   )
 }
 
 /** Lists this node first. With several regions, the others are grouped by region, nearest first. */
-function tableOf({ self, members, ruleset: { root } }: MeshResponse): string {
+function formatMembers({ self, members, ruleset: { root } }: MeshResponse): string {
   const own = members.find(({ id }) => id === self.id)
   const regions = groupByRegion(
     members.filter((member) => member !== own),
     own?.region,
   )
   const hasRegions = regions.some(({ isOwn }) => !isOwn)
-  const regionOf = (text: string | null | undefined) => (hasRegions ? [text ?? ''] : [])
+  const toRegionCells = (text: string | null | undefined) => (hasRegions ? [text ?? ''] : [])
   const heading = ['NODE', 'NAME', 'ADDRESS', 'URL', 'STATE', 'RULESET', 'LAST SEEN', 'CLOCK', 'ROUND TRIP']
   // Scripts can read the version from the end of a line.
   return formatTable([
-    [...heading, ...regionOf('REGION'), 'VERSION'],
+    [...heading, ...toRegionCells('REGION'), 'VERSION'],
     [
       self.id,
       self.name ?? '',
@@ -58,16 +58,16 @@ function tableOf({ self, members, ruleset: { root } }: MeshResponse): string {
       '',
       '',
       '',
-      ...regionOf(own?.region),
+      ...toRegionCells(own?.region),
       own?.version ?? '',
     ],
     ...regions
       .flatMap((region) => region.members)
-      .map((member) => [...rowOf(member, root), ...regionOf(member.region), member.version ?? '']),
+      .map((member) => [...buildRow(member, root), ...toRegionCells(member.region), member.version ?? '']),
   ])
 }
 
-function rowOf(member: MeshResponse['members'][number], ownRoot: string): readonly string[] {
+function buildRow(member: MeshResponse['members'][number], ownRoot: string): readonly string[] {
   const { id, name = '', address, url, state = '', root = '', lastSeenMs, clockOffsetMs, roundTripMs } = member
   return [
     id,
@@ -76,8 +76,8 @@ function rowOf(member: MeshResponse['members'][number], ownRoot: string): readon
     url,
     state,
     root === ownRoot ? 'the same' : root || 'not yet known',
-    lastSeenMs == null ? 'never' : ago(lastSeenMs),
-    clockOffsetMs == null ? '' : clockOffset(clockOffsetMs),
+    lastSeenMs == null ? 'never' : formatAgo(lastSeenMs),
+    clockOffsetMs == null ? '' : formatClockOffset(clockOffsetMs),
     roundTripMs == null ? '' : formatRoundTrip(roundTripMs),
   ]
 }

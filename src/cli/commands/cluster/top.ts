@@ -35,7 +35,7 @@ export function addTopCommand(program: Command, start: Start): void {
         await delay(intervalMs)
         const now = await sampleAll(session)
         const rows = now.members.map((member) =>
-          rowOf(member, before.samples.get(member.id), now.samples.get(member.id)),
+          buildRow(member, before.samples.get(member.id), now.samples.get(member.id)),
         )
         await session.print(
           { ruleset: now.ruleset, nodes: rows },
@@ -62,10 +62,10 @@ async function sample(session: Session, url: string): Promise<Sample | undefined
     const metrics = await response.text()
     return {
       atMs: performance.now(),
-      evaluations: sumOf(metrics, 'flags_evaluations_total'),
-      processorSeconds: sumOf(metrics, 'process_cpu_seconds_total'),
-      memoryBytes: sumOf(metrics, 'process_resident_memory_bytes'),
-      streams: sumOf(metrics, 'flags_streams'),
+      evaluations: sumMetric(metrics, 'flags_evaluations_total'),
+      processorSeconds: sumMetric(metrics, 'process_cpu_seconds_total'),
+      memoryBytes: sumMetric(metrics, 'process_resident_memory_bytes'),
+      streams: sumMetric(metrics, 'flags_streams'),
     }
   } catch (error) {
     if (error instanceof CommandError) return undefined
@@ -74,7 +74,7 @@ async function sample(session: Session, url: string): Promise<Sample | undefined
 }
 
 /** Sums a metric over all labels in the text format of Prometheus. */
-function sumOf(metrics: string, name: string): number {
+function sumMetric(metrics: string, name: string): number {
   return metrics
     .split('\n')
     .filter((line) => line.startsWith(`${name} `) || line.startsWith(`${name}{`))
@@ -93,7 +93,7 @@ interface Row {
   readonly streams?: number
 }
 
-function rowOf({ id, name = id, url, state, root, behindMs }: Member, before?: Sample, now?: Sample): Row {
+function buildRow({ id, name = id, url, state, root, behindMs }: Member, before?: Sample, now?: Sample): Row {
   const member = { name, url, state, root, behindMs }
   if (!before || !now) return member
   const seconds = (now.atMs - before.atMs) / 1_000

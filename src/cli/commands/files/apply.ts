@@ -6,10 +6,10 @@ import { CommandError, RejectedError } from '../../command-error.ts'
 import { readDeclaredEnvironments } from '../../connection/read-environments.ts'
 import { readPages } from '../../connection/read-pages.ts'
 import { addConnectionOptions, parseCount, reasonOption, type Session, type Start } from '../../connection/session.ts'
-import { confirmed } from '../../input/confirm.ts'
+import { requireConfirmation } from '../../input/confirm.ts'
 import { type DefinitionFiles, readDefinitions } from '../../input/definition-files.ts'
 import { useStoredForms } from '../../input/stored-forms.ts'
-import { changedBy, describeReport, type ImportReport } from '../../output/import-report.ts'
+import { countChanges, describeReport, type ImportReport } from '../../output/import-report.ts'
 import { warningLines } from '../../output/warnings-of.ts'
 
 interface ApplyOptions {
@@ -53,9 +53,9 @@ export function addApplyCommands(program: Command, start: Start): void {
     )
     .action(
       start(async (session, options: ApplyOptions & { readonly exitCode: number }) => {
-        const plan = await planOf(session, await definitionsIn(session, options), options)
+        const plan = await fetchPlan(session, await loadDefinitions(session, options), options)
         await session.print(plan, () => describeReport(plan, session.terminal))
-        if (changedBy(plan) > 0)
+        if (countChanges(plan) > 0)
           throw new CommandError(
             `The cluster differs from ${options.file === '-' ? 'standard input' : options.file}.`,
             options.exitCode,
@@ -69,20 +69,20 @@ export function addApplyCommands(program: Command, start: Start): void {
     .option('--yes', 'skip the confirmation')
     .action(
       start(async (session, options: ApplyOptions) => {
-        const files = await definitionsIn(session, options)
-        const plan = await planOf(session, files, options)
+        const files = await loadDefinitions(session, options)
+        const plan = await fetchPlan(session, files, options)
         // Even without changes, the cluster has to remember the files as its base.
-        if (options.threeWay && !options.dryRun && changedBy(plan) === 0)
+        if (options.threeWay && !options.dryRun && countChanges(plan) === 0)
           await post(session, files, { ...options, ifMatch: plan.plan })
-        if (options.dryRun || changedBy(plan) === 0)
+        if (options.dryRun || countChanges(plan) === 0)
           return session.print(plan, () => describeReport(plan, session.terminal))
         session.printPlan(describeReport(plan, session.terminal))
-        await confirmed('Apply it?', session.terminal, options.yes)
+        await requireConfirmation('Apply it?', session.terminal, options.yes)
         const written = await post(session, files, { ...options, ifMatch: plan.plan })
         // A switch-off can have overtaken the plan.
         const planned = new Set(plan.warnings?.map(({ message }) => message))
         const added = written.warnings?.filter(({ message }) => !planned.has(message)) ?? []
-        await session.print(written, () => `Applied: ${changedBy(written)} changed.\n${warningLines(added)}`)
+        await session.print(written, () => `Applied: ${countChanges(written)} changed.\n${warningLines(added)}`)
       }),
     )
 }
@@ -94,14 +94,14 @@ function parseExitCode(text: string): number {
   return code
 }
 
-async function definitionsIn(session: Session, { file, prune }: ApplyOptions): Promise<DefinitionFiles> {
+async function loadDefinitions(session: Session, { file, prune }: ApplyOptions): Promise<DefinitionFiles> {
   const files = await addOffVariations(session, await readDefinitions(file, session.namespace, { prune }))
   files.warnings.forEach(session.warn)
   await useStoredForms(session, files.document, files.ambiguous)
   return files
 }
 
-async function planOf(session: Session, files: DefinitionFiles, options: ApplyOptions): Promise<ImportReport> {
+async function fetchPlan(session: Session, files: DefinitionFiles, options: ApplyOptions): Promise<ImportReport> {
   const plan = await post(session, files, { ...options, dryRun: true })
   if (files.lacksSegments && plan.segments.deleted > 0) throw new CommandError(lacksSegmentsError)
   return plan

@@ -1,6 +1,6 @@
 import { CommandError, RejectedError } from '../../command-error.ts'
 import type { ImportDocument, ImportPart } from '../../input/import-parts.ts'
-import { differenceOf, type ImportReport, sumOf } from '../../output/import-report.ts'
+import { type ImportReport, mergeReports, subtractReport } from '../../output/import-report.ts'
 import type { Terminal } from '../../output/terminal.ts'
 
 export interface Imported {
@@ -18,9 +18,9 @@ export async function planParts(parts: readonly ImportPart[], post: Post, termin
   for (const part of parts) {
     const { report } = await checked(part, post)
     const hasNeeds = part.needs.flags.length + part.needs.segments.length > 0
-    reports.push(hasNeeds ? differenceOf(report, (await post(part.needs, true)).report) : report)
+    reports.push(hasNeeds ? subtractReport(report, (await post(part.needs, true)).report) : report)
   }
-  return reports.reduce(sumOf)
+  return reports.reduce(mergeReports)
 }
 
 /**
@@ -30,7 +30,7 @@ export async function planParts(parts: readonly ImportPart[], post: Post, termin
 export async function writeParts(parts: readonly ImportPart[], post: Post, terminal: Terminal): Promise<ImportReport> {
   const say = (text: string) => terminal.err(`${text}\n`)
   const isSplit = parts.length > 1
-  const total = parts.reduce((sum, part) => sum + sizeOf(part), 0)
+  const total = parts.reduce((sum, part) => sum + countDefinitions(part), 0)
   if (isSplit) {
     say(describeSplit(parts))
     for (const part of parts) await checked(part, post)
@@ -42,7 +42,7 @@ export async function writeParts(parts: readonly ImportPart[], post: Post, termi
       const { flags, segments } = part
       const { report, version } = await post({ flags, segments }, false)
       reports.push(report)
-      stored += sizeOf(part)
+      stored += countDefinitions(part)
       const undo = version ? `To undo it: flags-mesh undo ${version}` : 'It changed nothing.'
       if (isSplit) say(`Import ${reports.length} of ${parts.length} is complete. ${undo}`)
     } catch (error) {
@@ -50,7 +50,7 @@ export async function writeParts(parts: readonly ImportPart[], post: Post, termi
       throw named(error, part, stored > 0)
     }
   }
-  return reports.reduce(sumOf)
+  return reports.reduce(mergeReports)
 }
 
 function describeSplit(parts: readonly ImportPart[]): string {
@@ -67,7 +67,7 @@ function describeRest(error: unknown, stored: number, total: number): string {
   )
 }
 
-function sizeOf({ flags, segments }: ImportDocument): number {
+function countDefinitions({ flags, segments }: ImportDocument): number {
   return flags.length + segments.length
 }
 

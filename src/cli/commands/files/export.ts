@@ -1,7 +1,7 @@
 import type { Command } from 'commander'
 import { abbreviateList } from '../../../base/text/list-text.ts'
 import { withMarks } from '../../../formats/export-marks.ts'
-import { addConnectionOptions, type Start, yamlOf } from '../../connection/session.ts'
+import { addConnectionOptions, type Start, toYaml } from '../../connection/session.ts'
 import { replaceFile } from '../../output/replace-file.ts'
 
 interface RulesetDocument {
@@ -27,7 +27,7 @@ export function addExportCommand(program: Command, start: Start): void {
       const document = (await api.request({ method: 'GET', path: '/export', query })) as RulesetDocument
       const json = `${JSON.stringify(document, null, 2)}\n`
       const isYaml = file === undefined || file === '-' ? output === 'yaml' : /\.ya?ml$/i.test(file)
-      const content = isYaml ? withMarks(await yamlOf(document)) : json
+      const content = isYaml ? withMarks(await toYaml(document)) : json
       if (file === undefined || file === '-') return terminal.out(content)
       await replaceFile(file, content)
       const counts = { flags: document.flags.length, segments: document.segments.length }

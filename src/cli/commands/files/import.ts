@@ -10,9 +10,9 @@ import { CommandError, RejectedError } from '../../command-error.ts'
 import { readDeclaredEnvironments } from '../../connection/read-environments.ts'
 import { addConnectionOptions, reasonOption, type Session, type Start } from '../../connection/session.ts'
 import type { Document, ImportSource } from '../../connection/vendor-server.ts'
-import { asker, confirmed } from '../../input/confirm.ts'
+import { createPrompt, requireConfirmation } from '../../input/confirm.ts'
 import { parseText } from '../../input/definition-files.ts'
-import { type ImportDocument, type ImportPart, importParts } from '../../input/import-parts.ts'
+import { type ImportDocument, type ImportPart, splitImport } from '../../input/import-parts.ts'
 import { useStoredForms } from '../../input/stored-forms.ts'
 import { readText, sourceName } from '../../input/text-file.ts'
 import { describeReport, type ImportReport } from '../../output/import-report.ts'
@@ -32,7 +32,7 @@ interface ImportOptions {
 }
 
 /** Returns the server to read from, or undefined for a file. Throws UsageError unless exactly one of them is given. */
-function sourceOf(
+function selectSource(
   file: string | undefined,
   options: ImportOptions,
   sources: readonly ImportSource[],
@@ -87,7 +87,7 @@ export function addImportCommand(
     .addOption(reasonOption())
   addConnectionOptions(command, 'namespace').action(
     start(async (session, file: string | undefined, given: ImportOptions) => {
-      const source = sourceOf(file, given, sources)
+      const source = selectSource(file, given, sources)
       const document = source
         ? await source.fetch(
             { ...given, from: given.from as string, token: given.token ?? env[source.tokenVariable] },
@@ -112,11 +112,11 @@ export function addImportCommand(
         return
       }
       // Only deletions need a confirmation, so that scripts in a terminal do not wait.
-      if (options.mode === 'replace' && !options.yes && asker(session.terminal)) {
+      if (options.mode === 'replace' && !options.yes && createPrompt(session.terminal)) {
         const plan = await importAll(session, document, { ...options, dryRun: true })
         if (plan.flags.deleted + plan.segments.deleted > 0) {
           await tell(session, plan)
-          await confirmed('Import it, and delete what the document leaves out?', session.terminal)
+          await requireConfirmation('Import it, and delete what the document leaves out?', session.terminal)
         }
       }
       await tell(session, await importAll(session, document, options))
@@ -138,15 +138,18 @@ async function withImpliedEnvironment(
 }
 
 /** Returns the parts of a document that is too large for one import, or nothing. */
-function partsOf({ content, contentType }: Document, { format = 'flags' }: ImportOptions): readonly ImportPart[] {
+function splitIfOversized(
+  { content, contentType }: Document,
+  { format = 'flags' }: ImportOptions,
+): readonly ImportPart[] {
   if (contentType !== 'application/json' || format !== 'flags') return []
-  const parts = importParts(parseJson(content))
+  const parts = splitImport(parseJson(content))
   return parts.length > 1 || Buffer.byteLength(content) > importBytesMax ? parts : []
 }
 
 /** Imports a document, or returns what would change. */
 async function importAll(session: Session, document: Document, options: ImportOptions): Promise<ImportReport> {
-  const parts = partsOf(document, options)
+  const parts = splitIfOversized(document, options)
   if (parts.length === 0) return (await postImport(session, document, options)).report
   if (parts.length > 1 && options.mode === 'replace')
     throw new CommandError(

@@ -7,14 +7,14 @@ import { printable } from '../../../base/text/printable.ts'
 import { defaultEnvironment } from '../../../evaluation/model/effective-settings.ts'
 import type { Flag } from '../../../evaluation/model/model.ts'
 import { CommandError, RejectedError } from '../../command-error.ts'
-import { pathOf } from '../../connection/api-client.ts'
+import { buildApiPath } from '../../connection/api-client.ts'
 import { DryRunOption } from '../../connection/dry-run.ts'
 import { readPages } from '../../connection/read-pages.ts'
 import { resolveNamespace } from '../../connection/resolve-namespace.ts'
 import { addConnectionOptions, reasonOption, type Session, type Start } from '../../connection/session.ts'
 import { formatImpact } from '../../output/impact-text.ts'
-import { describeReport, needsApproval } from '../../output/import-report.ts'
-import { warningLines, warningsOf } from '../../output/warnings-of.ts'
+import { describeReport, formatApprovalWarning } from '../../output/import-report.ts'
+import { formatWriteWarnings, warningLines } from '../../output/warnings-of.ts'
 
 interface Reasoned {
   readonly reason?: string
@@ -72,7 +72,7 @@ export function addBulkCommands(program: Command, start: Start): void {
       if (last?.kind !== 'flag' || last.after !== null)
         throw new CommandError(`${key} is not a deleted flag. To restore a backup, use flags-mesh restore-backup.`)
       const report = await undo(session, { version: last.version, kind: 'flag', key, reason })
-      await session.print(report, () => `Restored ${key}.\n${warningsOf(report)}`)
+      await session.print(report, () => `Restored ${key}.\n${formatWriteWarnings(report)}`)
     }),
   )
 
@@ -87,7 +87,7 @@ export function addBulkCommands(program: Command, start: Start): void {
       const report = await undo(session, { version, dryRun, reason }).catch((error) =>
         explainKey(error, session, version),
       )
-      await session.print(report, () => textOf(report, dryRun ?? false))
+      await session.print(report, () => formatReport(report, dryRun ?? false))
     }),
   )
 }
@@ -100,7 +100,7 @@ export async function copySettings(
 ): Promise<void> {
   const flags = await readPages<Flag>(session.api, 'flags', { namespace: session.namespace })
   const patches = Object.fromEntries(keys.map((key) => [key, {}]))
-  const report = await change(session, patches, { environment: to, from, dryRun, reason })
+  const report = await changeFlags(session, patches, { environment: to, from, dryRun, reason })
   const changes = (report.changes ?? []).map((one) => ({ ...one, kind: 'flag', change: 'updated' as const }))
   const created = hasEnvironment(flags, to) ? '' : ', which is a new environment'
   const none = { created: 0, updated: 0, unchanged: 0, deleted: 0 }
@@ -117,7 +117,7 @@ export async function copySettings(
           },
           session.terminal,
         )
-      : `Copied ${keys.join(', ') || 'all flags'} from ${from} to ${to}${created}.\n${warningsOf(report, to)}`,
+      : `Copied ${keys.join(', ') || 'all flags'} from ${from} to ${to}${created}.\n${formatWriteWarnings(report, to)}`,
   )
 }
 
@@ -126,7 +126,7 @@ export function hasEnvironment(flags: readonly Flag[], name: string): boolean {
 }
 
 /** Changes or deletes flags in one write. */
-export async function change(
+export async function changeFlags(
   { api, namespace }: Session,
   patches: Readonly<Record<string, object | null>>,
   options: CopyOptions & { readonly environment?: string; readonly from?: string; readonly hold?: string },
@@ -141,7 +141,7 @@ async function explainKey(error: unknown, { api, namespace }: Session, key: stri
   const isFlag =
     error instanceof RejectedError &&
     error.status === 404 &&
-    (await api.request({ method: 'GET', path: pathOf('flags', key), query: { namespace } }).then(
+    (await api.request({ method: 'GET', path: buildApiPath('flags', key), query: { namespace } }).then(
       () => true,
       () => false,
     ))
@@ -160,11 +160,11 @@ async function undo({ api, namespace }: Session, body: Readonly<Record<string, u
   })) as Report
 }
 
-function textOf(report: Report, isDryRun: boolean): string {
+function formatReport(report: Report, isDryRun: boolean): string {
   const { created, updated, deleted, kept = [], approvals = [] } = report
   const stays = kept
     .map(({ path, message }) => `${printable(capitalize(locateWarning(path)))} stays: it ${printable(message)}\n`)
     .join('')
   const start = isDryRun ? 'An undo would have this effect' : 'Undone'
-  return `${formatImpact(report.impact)}${start}: ${created} restored, ${updated} changed, ${deleted} deleted.\n${stays}${warningsOf(report)}${warningLines(approvals.map(needsApproval))}`
+  return `${formatImpact(report.impact)}${start}: ${created} restored, ${updated} changed, ${deleted} deleted.\n${stays}${formatWriteWarnings(report)}${warningLines(approvals.map(formatApprovalWarning))}`
 }

@@ -15,15 +15,15 @@ import { toBasisPoints, toPercent } from '../../../evaluation/model/values/perce
 import { typeOfValues } from '../../../evaluation/model/values/typed-values.ts'
 import { weightWithoutSubject } from '../../../evaluation/model/without-subject.ts'
 import { CommandError, RejectedError } from '../../command-error.ts'
-import { pathOf } from '../../connection/api-client.ts'
+import { buildApiPath } from '../../connection/api-client.ts'
 import { DryRunOption } from '../../connection/dry-run.ts'
-import { flagsNamed } from '../../connection/read-pages.ts'
+import { readFlagsByKey } from '../../connection/read-pages.ts'
 import { addConnectionOptions, formerYesOption, reasonOption, type Start } from '../../connection/session.ts'
-import { multipleValues, splitSetting, variationValue, type Warn } from '../../input/patch-from.ts'
+import { multipleValues, parseVariationValue, splitSetting, type Warn } from '../../input/patch-from.ts'
 import { readPercentage } from '../../input/read-percentage.ts'
 import { parseLater } from '../../input/time-options.ts'
-import { endedSchedule, placeOf, timeOf } from '../../output/change-text.ts'
-import { warningsOf } from '../../output/warnings-of.ts'
+import { describeCanceledSchedule, formatEnvironmentSuffix, formatTimeSuffix } from '../../output/change-text.ts'
+import { formatWriteWarnings } from '../../output/warnings-of.ts'
 
 interface CreateOptions {
   readonly type?: FlagType
@@ -83,27 +83,27 @@ export function addRolloutCommand(program: Command, start: Start): void {
     start(async (session, key: string, parts: readonly string[], options: RolloutOptions) => {
       const { variation, algorithm, by, rule, at, reason } = options
       const { api, namespace, environment, print } = session
-      const shares = sharesOf(parts)
+      const shares = parseShares(parts)
       if ('weights' in shares && variation !== undefined)
         throw new UsageError('--variation needs a single percentage, such as 25.')
-      const path = pathOf('flags', key, 'rollout')
+      const path = buildApiPath('flags', key, 'rollout')
       const keepExisting = options.keepExisting === true ? assignedAttribute : options.keepExisting
       const bucketBy = by?.length === 1 ? by[0] : by
       const rollout = { ...shares, variation, rule, at, environment, keepExisting, algorithm, bucketBy, reason }
       const body = JSON.stringify(rollout)
       const request = { method: 'POST', path, query: { namespace }, body } as const
-      const [held] = at === undefined ? await flagsNamed(session, [key]) : []
+      const [held] = at === undefined ? await readFlagsByKey(session, [key]) : []
       const replaced =
         held &&
         (rule === undefined
           ? rolloutIn(held, environment ?? 'default')
           : findRollout(findRule(held, rule, environment)?.serve))
-      const ended = endedSchedule(key, replaced?.schedule ?? [])
+      const ended = describeCanceledSchedule(key, replaced?.schedule ?? [])
       const flag = (await api.request(request).catch(explainRejection)) as FlagDefinition
       const kept = keepExisting === undefined ? '' : ' Existing users keep their variation.'
       const result = rule === undefined ? rolloutText(flag, environment, at) : ruleText(flag, rule, environment, at)
       const message = `${result}${kept}${ended}\n`
-      await print(flag, () => `${message}${warningsOf(flag, environment)}`)
+      await print(flag, () => `${message}${formatWriteWarnings(flag, environment)}`)
     }),
   )
 }
@@ -119,7 +119,7 @@ function rolloutText(flag: FlagDefinition, environment = 'default', at?: string)
   const { offVariation } = settingsIn(flag, environment).targeting
   const keyless = weightWithoutSubject(rollout?.weights ?? [], { ...flag, offVariation })
   const sentences = [
-    `Set ${flag.key} to ${shares}${counted}${placeOf(environment)}${timeOf(at)}.`,
+    `Set ${flag.key} to ${shares}${counted}${formatEnvironmentSuffix(environment)}${formatTimeSuffix(at)}.`,
     coverage !== bucketsCount && `The rollout includes only ${formatPercent(coverage)} of the ${subjects}.`,
     bucketBy !== 'targetingKey' &&
       coverage > 0 &&
@@ -141,7 +141,7 @@ function ruleText(flag: FlagDefinition, name: string, environment = 'default', a
   const weights = weightsOf(rule?.serve, at === undefined ? clusterNow() : Date.parse(at))
   const shares = [findRollout(rule?.serve) && describeShares(flag, weights), bucket && formatPercent(bucket.below)]
   const audience = `${shares.filter(Boolean).join(' within ')} of the ${describeSubjects(rule?.serve)} that match rule ${name}`
-  return printable(`Set ${flag.key} to ${audience}${placeOf(environment)}${timeOf(at)}.`)
+  return printable(`Set ${flag.key} to ${audience}${formatEnvironmentSuffix(environment)}${formatTimeSuffix(at)}.`)
 }
 
 /** Names the option for a missing variation. Nodes of 0.3.0 and earlier accept only one percentage, and no time. */
@@ -156,7 +156,7 @@ function explainRejection(error: unknown): never {
 }
 
 /** Parses `10`, or `red=10 blue=90`. Throws UsageError. */
-function sharesOf(parts: readonly string[]): object {
+function parseShares(parts: readonly string[]): object {
   if (!parts.some((part) => part.includes('='))) {
     // A shell separates `25 %`.
     return { percentage: readPercentage(parts.join(' ')) }
@@ -164,7 +164,7 @@ function sharesOf(parts: readonly string[]): object {
   const reject = (message: string) => {
     throw new UsageError(`${message}.`)
   }
-  const shares = variationsIn(parts, reject).map(([name, text]) => ({
+  const shares = parseVariations(parts, reject).map(([name, text]) => ({
     variation: name,
     percentage: readPercentage(text),
   }))
@@ -206,11 +206,11 @@ export function addCreateCommand(program: Command, start: Start): void {
   addConnectionOptions(create, 'namespace').action(
     start(async (session, key: string, { on, reason, tag, variation, ...rest }: CreateOptions) => {
       const { api, namespace, print, warn } = session
-      const named = variation && [...new Map(variationsIn(variation, warn))]
-      const { type = named && typeOf(named, warn), description, owner, serverOnly } = rest
+      const named = variation && [...new Map(parseVariations(variation, warn))]
+      const { type = named && inferFlagType(named, warn), description, owner, serverOnly } = rest
       const variations = named
         ? Object.fromEntries(
-            named.map(([name, text]) => [name, variationValue(name, text, { type: type ?? 'boolean', warn })]),
+            named.map(([name, text]) => [name, parseVariationValue(name, text, { type: type ?? 'boolean', warn })]),
           )
         : type && firstVariations[type]
       const [first] = Object.keys(variations ?? {})
@@ -241,13 +241,13 @@ export function addCreateCommand(program: Command, start: Start): void {
         )
       const flag = await api.request(request)
       const state = on ? ' and switched it on' : ''
-      await print(flag, () => `Created ${key}${state}.\n${warningsOf(flag)}`)
+      await print(flag, () => `Created ${key}${state}.\n${formatWriteWarnings(flag)}`)
     }),
   )
 }
 
 /** Splits `big=100 small=10`. Throws UsageError. */
-function variationsIn(settings: readonly string[], warn: Warn): readonly [name: string, text: string][] {
+function parseVariations(settings: readonly string[], warn: Warn): readonly [name: string, text: string][] {
   const found = settings.map((setting): [string, string] => {
     const split = splitSetting(setting)
     if (split === undefined) throw new UsageError(`Expected a variation like big=100, not ${setting}.`)
@@ -260,7 +260,7 @@ function variationsIn(settings: readonly string[], warn: Warn): readonly [name: 
 }
 
 /** Infers the type from the variations' values. Warns about strings that may have been meant as another type. */
-function typeOf(variations: readonly [name: string, text: string][], warn: Warn): FlagType {
+function inferFlagType(variations: readonly [name: string, text: string][], warn: Warn): FlagType {
   // Python and PowerShell write True and False. As texts, they would give "True" to the users of a flag that is off.
   if (variations.every(([name, text]) => /^(?:on|off)$/.test(name) && /^(?:true|false)$/i.test(text))) return 'boolean'
   const texts = variations.map(([, text]) => text)

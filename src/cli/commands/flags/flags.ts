@@ -3,7 +3,7 @@ import { clusterNow } from '../../../base/cluster-clock.ts'
 import { measureWidth, printable } from '../../../base/text/printable.ts'
 import type { Flag } from '../../../evaluation/model/model.ts'
 import { RejectedError } from '../../command-error.ts'
-import { pathOf } from '../../connection/api-client.ts'
+import { buildApiPath } from '../../connection/api-client.ts'
 import { describeSearch } from '../../connection/describe-search.ts'
 import { DryRunOption } from '../../connection/dry-run.ts'
 import { warnOfImpliedDefault } from '../../connection/read-environments.ts'
@@ -11,18 +11,18 @@ import { readPages } from '../../connection/read-pages.ts'
 import { readHeldStops, reportStops } from '../../connection/read-stops.ts'
 import {
   addConnectionOptions,
+  formatScopeOptions,
   reasonOption,
   type Session,
   type Start,
-  scopeOptions,
-  yamlOf,
+  toYaml,
 } from '../../connection/session.ts'
-import { confirmed } from '../../input/confirm.ts'
-import { ago } from '../../output/ago.ts'
+import { requireConfirmation } from '../../input/confirm.ts'
+import { formatAgo } from '../../output/ago.ts'
 import { describeState } from '../../output/flag-state.ts'
 import { formatImpact } from '../../output/impact-text.ts'
 import { formatTable } from '../../output/table.ts'
-import { addBulkCommands, change, hasEnvironment } from './bulk.ts'
+import { addBulkCommands, changeFlags, hasEnvironment } from './bulk.ts'
 
 interface ListOptions {
   readonly prefix?: string
@@ -72,7 +72,7 @@ export function addFlagCommands(program: Command, start: Start): void {
         warn(`no flag has the environment ${environment}`)
       const listed = new Set(flags.map(({ key }) => key))
       const stops = (await readHeldStops(session)).filter(({ key }) => listed.has(key))
-      await print({ flags }, () => tableOf(flags, environment, terminal.columns))
+      await print({ flags }, () => formatFlags(flags, environment, terminal.columns))
       reportStops(session, stops)
     }),
   )
@@ -81,9 +81,9 @@ export function addFlagCommands(program: Command, start: Start): void {
   addConnectionOptions(get, 'namespace', 'environment').action(
     start(async (session, key: string) => {
       const { api, namespace, environment, print } = session
-      const path = pathOf('flags', key)
+      const path = buildApiPath('flags', key)
       const flag = await api.request({ method: 'GET', path, query: { namespace, environment } })
-      const yaml = await yamlOf(flag)
+      const yaml = await toYaml(flag)
       await print(flag, () => yaml)
       reportStops(session, await readHeldStops(session, key))
     }),
@@ -107,9 +107,9 @@ export function addFlagCommands(program: Command, start: Start): void {
         const [key = '', ...others] = keys
         const deletions = Object.fromEntries(keys.map((one) => [one, null]))
         if (!dryRun) await previewDeletion(session, deletions)
-        await confirmed(`Delete ${keys.join(', ')}, in every environment?`, terminal, yes)
-        if (others.length > 0) await change(session, deletions, { reason })
-        else await api.request({ method: 'DELETE', path: pathOf('flags', key), query: { namespace, reason } })
+        await requireConfirmation(`Delete ${keys.join(', ')}, in every environment?`, terminal, yes)
+        if (others.length > 0) await changeFlags(session, deletions, { reason })
+        else await api.request({ method: 'DELETE', path: buildApiPath('flags', key), query: { namespace, reason } })
         await print({ deleted: others.length > 0 ? keys : key }, () => `Deleted ${keys.join(', ')}.\n`)
       },
     ),
@@ -119,7 +119,7 @@ export function addFlagCommands(program: Command, start: Start): void {
 
 /** Says who loses the flags, and whether they are in use. If the node objects, the deletion itself reports why. */
 async function previewDeletion(session: Session, deletions: Readonly<Record<string, null>>): Promise<void> {
-  const report = await change(session, deletions, { dryRun: true }).catch((error) => {
+  const report = await changeFlags(session, deletions, { dryRun: true }).catch((error) => {
     if (!(error instanceof RejectedError)) throw error
   })
   if (!report) return
@@ -132,11 +132,15 @@ function noFlagText(namespace: string | undefined, prefix: string | undefined, t
   const place = namespace === undefined ? '' : ` in the namespace ${namespace}`
   const filters = [prefix && `starts with ${prefix}`, tag && `has the tag ${tag}`].filter(Boolean)
   if (filters.length > 0) return `No flag${place} ${filters.join(' and ')}.`
-  return `There are no flags${place}. Create one: flags-mesh create KEY${scopeOptions({ namespace })}`
+  return `There are no flags${place}. Create one: flags-mesh create KEY${formatScopeOptions({ namespace })}`
 }
 
 /** Builds a table with one column per environment, or only the selected one. A terminal gets those that fit. */
-function tableOf(flags: readonly Flag[], environment: string | undefined, columns = Number.POSITIVE_INFINITY): string {
+function formatFlags(
+  flags: readonly Flag[],
+  environment: string | undefined,
+  columns = Number.POSITIVE_INFINITY,
+): string {
   const named = new Set(flags.flatMap(({ environments = {} }) => Object.keys(environments)))
   const all = environment === undefined ? ['default', ...[...named].sort()] : [environment]
   const shown = [...all]
@@ -158,7 +162,7 @@ function tableWith(flags: readonly Flag[], shown: readonly string[]): string {
       ...shown.map((name) => describeState(flag, name)),
       flag.owner ?? '',
       (flag.tags ?? []).join(),
-      `${ago(clusterNow() - Date.parse(flag.updatedAt))}${flag.updatedBy ? ` by ${flag.updatedBy}` : ''}`,
+      `${formatAgo(clusterNow() - Date.parse(flag.updatedAt))}${flag.updatedBy ? ` by ${flag.updatedBy}` : ''}`,
     ]),
   ])
 }

@@ -6,11 +6,11 @@ import { defaultEnvironment, settingsIn } from '../../../evaluation/model/effect
 import type { Flag, TimeWindow } from '../../../evaluation/model/model.ts'
 import { weekdays } from '../../../evaluation/model/names.ts'
 import { CommandError } from '../../command-error.ts'
-import { pathOf } from '../../connection/api-client.ts'
+import { buildApiPath } from '../../connection/api-client.ts'
 import { DryRunOption } from '../../connection/dry-run.ts'
 import { editFlag } from '../../connection/edit-flags.ts'
 import { addConnectionOptions, reasonOption, type Start } from '../../connection/session.ts'
-import { warningsOf } from '../../output/warnings-of.ts'
+import { formatWriteWarnings } from '../../output/warnings-of.ts'
 
 interface HoursOptions {
   readonly days?: string
@@ -41,15 +41,15 @@ export function addHoursCommand(program: Command, start: Start): void {
       if (time && !to) throw new UsageError(`Expected hours like 09:00-17:00, not ${time}.`)
       await editFlag(session, named, async (flag, { api, namespace, environment, print }) => {
         const { key } = flag
-        const path = pathOf('flags', key)
+        const path = buildApiPath('flags', key)
         const { rules, offVariation } = settingsIn(flag, environment ?? defaultEnvironment).targeting
         if (offVariation === undefined) throw new CommandError(`${key} has no off variation: set offVariation first.`)
-        const window = { from, to, ...(days && { days: daysIn(days) }), ...(timeZone && { timeZone }) } as TimeWindow
+        const window = { from, to, ...(days && { days: parseDays(days) }), ...(timeZone && { timeZone }) } as TimeWindow
         const body = JSON.stringify({ rules: withWeeklyHours(rules, always ? undefined : window, offVariation) })
         const query = { namespace, environment, reason }
         const changed = (await api.request({ method: 'PATCH', path, query, body })) as Flag
         const when = always ? 'at all times' : `${days ?? 'every day'} ${time ?? '00:00-24:00'} ${timeZone ?? 'UTC'}`
-        await print(changed, () => `${key} follows its rules ${when}.\n${warningsOf(changed, environment)}`)
+        await print(changed, () => `${key} follows its rules ${when}.\n${formatWriteWarnings(changed, environment)}`)
       })
     }),
   )
@@ -58,7 +58,7 @@ export function addHoursCommand(program: Command, start: Start): void {
 const dayNames = ['sunday', 'monday', 'tuesday', 'wednesday', 'thursday', 'friday', 'saturday'] as const
 
 /** Parses `mon,Wednesday` and `mon-fri`. Throws UsageError. */
-function daysIn(text: string): readonly string[] {
+function parseDays(text: string): readonly string[] {
   const days = parseList(text.toLowerCase()).flatMap((range) => {
     const ends = range
       .split(/ ?[-\u2013] ?/)

@@ -1,8 +1,8 @@
 import type { Command } from 'commander'
 import type { Renamed } from '../../../schemas/renamed.ts'
-import { pathOf } from '../../connection/api-client.ts'
+import { buildApiPath } from '../../connection/api-client.ts'
 import { DryRunOption } from '../../connection/dry-run.ts'
-import { addConnectionOptions, reasonOption, type Start, scopeOptions } from '../../connection/session.ts'
+import { addConnectionOptions, formatScopeOptions, reasonOption, type Start } from '../../connection/session.ts'
 
 /** `rename`. */
 export function addRenameCommand(program: Command, start: Start): void {
@@ -17,7 +17,7 @@ export function addRenameCommand(program: Command, start: Start): void {
     start(async (session, old: string, to: string, { reason }: { readonly reason?: string }) => {
       const { api, print, namespace } = session
       const request = {
-        path: pathOf('flags', old, 'rename'),
+        path: buildApiPath('flags', old, 'rename'),
         query: { namespace, reason },
         body: JSON.stringify({ to }),
       }
@@ -29,7 +29,7 @@ export function addRenameCommand(program: Command, start: Start): void {
         [
           `Renamed ${old} to ${to}${others}.`,
           `${old} still works as an alias: it returns the same results, and changes to it apply to ${to}.`,
-          `Delete it when no application uses it: flags-mesh usage ${old}${scopeOptions(session)}`,
+          `Delete it when no application uses it: flags-mesh usage ${old}${formatScopeOptions(session)}`,
           '',
         ].join('\n'),
       )

@@ -6,20 +6,20 @@ import type { Flag, Serve, Rule as StoredRule, Targeting } from '../../../evalua
 import { percentageServe } from '../../../evaluation/model/values/percentage.ts'
 import { sameJson } from '../../../evaluation/model/values/same-json.ts'
 import { CommandError } from '../../command-error.ts'
-import { pathOf } from '../../connection/api-client.ts'
+import { buildApiPath } from '../../connection/api-client.ts'
 import { DryRunOption } from '../../connection/dry-run.ts'
 import { editFlag } from '../../connection/edit-flags.ts'
 import {
   addConnectionOptions,
+  formatScopeOptions,
   reasonOption,
   type Session,
   type Start,
-  scopeOptions,
-  yamlOf,
+  toYaml,
 } from '../../connection/session.ts'
-import { conditionMistakes, conditionOf } from '../../input/parse-condition.ts'
+import { findConditionMistakes, parseCondition } from '../../input/parse-condition.ts'
 import { readPercentage } from '../../input/read-percentage.ts'
-import { warningsOf } from '../../output/warnings-of.ts'
+import { formatWriteWarnings } from '../../output/warnings-of.ts'
 import { onlyOption, patchOthers } from './only-option.ts'
 
 interface Rule {
@@ -60,7 +60,7 @@ export function addRuleCommands(program: Command, start: Start): void {
   about('list', "list a flag's rules in order").action(
     start(async (session, key: string) => {
       const rules = await read(session, key)
-      const numbered = await Promise.all(rules.map(async (one, index) => `# ${index + 1}\n${await yamlOf([one])}`))
+      const numbered = await Promise.all(rules.map(async (one, index) => `# ${index + 1}\n${await toYaml([one])}`))
       await session.print({ rules }, () => numbered.join('') || `${key} has no rules.\n`)
     }),
   )
@@ -79,11 +79,11 @@ export function addRuleCommands(program: Command, start: Start): void {
       start((session, named: string, options: AddOptions) =>
         editFlag(session, named, async (flag, conditional) => {
           const { key } = flag
-          const rules = rulesIn(flag, session)
-          const conditions = options.if.map((text) => conditionOf(text, rules))
+          const rules = listRules(flag, session)
+          const conditions = options.if.map((text) => parseCondition(text, rules))
           const condition = conditions.length === 1 ? conditions[0] : { all: conditions }
           const { id, first, reason } = options
-          for (const mistake of new Set(options.if.flatMap((text) => conditionMistakes(text, rules))))
+          for (const mistake of new Set(options.if.flatMap((text) => findConditionMistakes(text, rules))))
             session.warn(mistake)
           const added: Rule = {
             ...(id !== undefined && { id }),
@@ -118,11 +118,13 @@ export function addRuleCommands(program: Command, start: Start): void {
       start((session, named: string, id: string, { reason }: { reason?: string }) =>
         editFlag(session, named, async (flag, conditional) => {
           const { key } = flag
-          const rules = rulesIn(flag, session)
+          const rules = listRules(flag, session)
           const at = findRuleIndex(rules, id)
           const left = rules.filter((_, index) => index !== at)
           if (left.length === rules.length)
-            throw new CommandError(`${key} has no rule ${id}: see flags-mesh rule list ${key}${scopeOptions(session)}.`)
+            throw new CommandError(
+              `${key} has no rule ${id}: see flags-mesh rule list ${key}${formatScopeOptions(session)}.`,
+            )
           await write(conditional, key, { rules: left, reason, message: `Removed rule ${id} of ${key}` })
         }),
       ),
@@ -148,12 +150,12 @@ function buildServe(
 
 async function read(session: Session, key: string): Promise<readonly Rule[]> {
   const { api, namespace, environment } = session
-  const path = pathOf('flags', key)
+  const path = buildApiPath('flags', key)
   const flag = await api.request({ method: 'GET', path, query: { namespace, environment } })
   return (flag as Flag).rules ?? []
 }
 
-function rulesIn(flag: Flag, { environment = defaultEnvironment }: Session): readonly Rule[] {
+function listRules(flag: Flag, { environment = defaultEnvironment }: Session): readonly Rule[] {
   return settingsIn(flag, environment).targeting.rules ?? []
 }
 
@@ -165,9 +167,9 @@ interface Writing extends Pick<Targeting, 'fallthrough'> {
 
 async function write(session: Session, key: string, { reason, message, ...patch }: Writing): Promise<void> {
   const { api, namespace, environment, print } = session
-  const path = pathOf('flags', key)
+  const path = buildApiPath('flags', key)
   const query = { namespace, environment, reason }
   const request = { method: 'PATCH', path, query, body: JSON.stringify(patch) } as const
   const flag = (await api.request(request)) as Flag
-  await print(flag, () => `${message}.\n${warningsOf(flag, environment)}`)
+  await print(flag, () => `${message}.\n${formatWriteWarnings(flag, environment)}`)
 }

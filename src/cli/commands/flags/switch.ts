@@ -10,12 +10,12 @@ import { stopText } from '../../../evaluation/model/stop.ts'
 import { CommandError } from '../../command-error.ts'
 import { editFlags } from '../../connection/edit-flags.ts'
 import { followRenames } from '../../connection/follow-renames.ts'
-import { readHeldStops, stopSentence } from '../../connection/read-stops.ts'
+import { formatStop, readHeldStops } from '../../connection/read-stops.ts'
 import { addConnectionOptions, formerYesOption, type Session, type Start } from '../../connection/session.ts'
 import { parseLater } from '../../input/time-options.ts'
-import { utcTime } from '../../output/ago.ts'
-import { endedSchedule } from '../../output/change-text.ts'
-import { type EditOptions, editing, patch } from './patch.ts'
+import { formatUtcTime } from '../../output/ago.ts'
+import { describeCanceledSchedule } from '../../output/change-text.ts'
+import { createEditCommand, type EditOptions, patchFlags } from './patch.ts'
 
 interface SwitchOptions extends EditOptions {
   readonly at?: string
@@ -31,7 +31,7 @@ With --wait, the exit code is 1 if a node or client has not confirmed the change
 /** `on` and `off`, which change one flag or several in one write. */
 export function addSwitchCommands(program: Command, start: Start): void {
   for (const [name, enabled] of [['on', true] as const, ['off', false] as const]) {
-    const command = editing(
+    const command = createEditCommand(
       program,
       name,
       `turn flags ${name}${enabled ? '' : ', so that all users get their off variation'}`,
@@ -80,7 +80,7 @@ async function writeSwitches(
     : flags.filter((flag) => settingsIn(flag, environment ?? defaultEnvironment).targeting.offVariation === undefined)
   for (const flag of withoutOffValue) session.warn(describeMissingOffVariation(flag, environment))
   const switched = { enabled, isPartial, keysWithoutOffValue: withoutOffValue.map(({ key }) => key) }
-  await patch(session, patches, { ...options, environment, message, details, switched })
+  await patchFlags(session, patches, { ...options, environment, message, details, switched })
 }
 
 function describeMissingOffVariation(flag: Flag, environment: string | undefined): string {
@@ -103,15 +103,15 @@ async function checkEndedStops(session: Session, flags: readonly Flag[], started
     if (!stop) return ''
     if (wasStuckAt(Date.parse(stop.at)))
       throw new CommandError(
-        `${stopSentence(stop)} That happened after this command started, so nothing was changed. To override it, run the command again.`,
+        `${formatStop(stop)} That happened after this command started, so nothing was changed. To override it, run the command again.`,
       )
-    return ` ${flags.length > 1 ? flag.key : 'It'} had been stopped: ${stopText(stop, utcTime(stop.at))}.`
+    return ` ${flags.length > 1 ? flag.key : 'It'} had been stopped: ${stopText(stop, formatUtcTime(stop.at))}.`
   })
   return texts.join('')
 }
 
 function endedSchedules(flags: readonly Flag[], environment = defaultEnvironment): string {
-  return flags.map((flag) => endedSchedule(flag.key, settingsIn(flag, environment).switchSchedule)).join('')
+  return flags.map((flag) => describeCanceledSchedule(flag.key, settingsIn(flag, environment).switchSchedule)).join('')
 }
 
 function isDefault(environment: string | undefined): boolean {

@@ -4,12 +4,12 @@ import { UsageError } from '../../../config/option-parser.ts'
 import { defaultEnvironment, settingsIn } from '../../../evaluation/model/effective-settings.ts'
 import type { Flag } from '../../../evaluation/model/model.ts'
 import { CommandError } from '../../command-error.ts'
-import { pathOf } from '../../connection/api-client.ts'
+import { buildApiPath } from '../../connection/api-client.ts'
 import { DryRunOption } from '../../connection/dry-run.ts'
 import { editFlag } from '../../connection/edit-flags.ts'
-import { addConnectionOptions, reasonOption, type Start, scopeOptions } from '../../connection/session.ts'
-import { placeOf } from '../../output/change-text.ts'
-import { warningsOf } from '../../output/warnings-of.ts'
+import { addConnectionOptions, formatScopeOptions, reasonOption, type Start } from '../../connection/session.ts'
+import { formatEnvironmentSuffix } from '../../output/change-text.ts'
+import { formatWriteWarnings } from '../../output/warnings-of.ts'
 import { onlyOption, patchOthers } from './only-option.ts'
 
 interface TargetOptions {
@@ -41,13 +41,13 @@ export function addTargetCommand(program: Command, start: Start): void {
         if (users.length === 0) throw new UsageError('Name at least one user.')
         await editFlag(session, given, async (flag, { api, namespace, environment, print }) => {
           const { key } = flag
-          const path = pathOf('flags', key)
+          const path = buildApiPath('flags', key)
           const { overrides = {} } = settingsIn(flag, environment ?? defaultEnvironment).targeting
           const held = overrides[by] ?? {}
           const missing = remove ? users.filter((user) => !Object.hasOwn(held, user)) : []
           if (missing.length > 0)
             throw new CommandError(
-              `${key} has no target ${missing.join(', ')}: see flags-mesh get ${key}${scopeOptions(session)}.`,
+              `${key} has no target ${missing.join(', ')}: see flags-mesh get ${key}${formatScopeOptions(session)}.`,
             )
           // An environment does not inherit single users, so the patch contains all of them. Null removes one.
           const changed = { ...held, ...Object.fromEntries(users.map((user) => [user, serve ?? null])) }
@@ -66,7 +66,10 @@ export function addTargetCommand(program: Command, start: Start): void {
             serve === undefined
               ? `Removed ${users.join(', ')} from the targets of ${key}`
               : `Set ${key} to ${serve} for ${users.join(', ')}`
-          await print(response, () => `${effect}${placeOf(environment)}.\n${warningsOf(response, environment)}`)
+          await print(
+            response,
+            () => `${effect}${formatEnvironmentSuffix(environment)}.\n${formatWriteWarnings(response, environment)}`,
+          )
         })
       },
     ),

@@ -3,10 +3,10 @@ import { patchIn } from '../../../evaluation/model/effective-settings.ts'
 import { warnOfImpliedDefault } from '../../connection/read-environments.ts'
 import { addConnectionOptions, type Start } from '../../connection/session.ts'
 import { readContexts } from '../../input/contexts.ts'
-import { patchFrom } from '../../input/patch-from.ts'
+import { parsePatch } from '../../input/patch-from.ts'
 import { formatTable } from '../../output/table.ts'
-import { warningsOf } from '../../output/warnings-of.ts'
-import { isSharedByAll, typeOfChanged } from './patch.ts'
+import { formatWriteWarnings } from '../../output/warnings-of.ts'
+import { isSharedByAll, readChangedFlagType } from './patch.ts'
 
 interface WhatIfResponse {
   readonly changed: number
@@ -35,7 +35,7 @@ export function addWhatIfCommand(program: Command, start: Start): void {
   addConnectionOptions(command, 'namespace', 'environment').action(
     start(async (session, key: string, settings: readonly string[], { contexts: file }: { contexts: string }) => {
       const { api, namespace, environment, print } = session
-      const settled = patchFrom(settings, await typeOfChanged(session, key, settings), session.warn)
+      const settled = parsePatch(settings, await readChangedFlagType(session, key, settings), session.warn)
       const patch = isSharedByAll(settled) ? settled : patchIn(environment, settled)
       const body = JSON.stringify({ key, patch, contexts: await readContexts(file) })
       const response = await api.request({ method: 'POST', path: '/whatif', query: { namespace, environment }, body })
@@ -57,5 +57,5 @@ function describe(response: WhatIfResponse): string {
     ])
   const table = rows.length === 0 ? '' : formatTable([['SUBJECT', 'NOW', 'THEN'], ...rows])
   const faulty = fault === undefined ? '' : `Cannot evaluate the changed flag: ${fault}\n`
-  return `${table}${changed} of ${results.length} users would get another variation.\n${faulty}${warningsOf(response)}`
+  return `${table}${changed} of ${results.length} users would get another variation.\n${faulty}${formatWriteWarnings(response)}`
 }

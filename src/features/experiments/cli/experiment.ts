@@ -2,17 +2,17 @@ import type { Command } from 'commander'
 import { hasExperiment } from '../../../authoring/edits/variations-in-effect.ts'
 import { abbreviateList, parseList } from '../../../base/text/list-text.ts'
 import { CommandError, RejectedError } from '../../../cli/command-error.ts'
-import { pathOf } from '../../../cli/connection/api-client.ts'
+import { buildApiPath } from '../../../cli/connection/api-client.ts'
 import { DryRunOption } from '../../../cli/connection/dry-run.ts'
 import { editFlag } from '../../../cli/connection/edit-flags.ts'
 import {
   addConnectionOptions,
+  formatScopeOptions,
   reasonOption,
   type Session,
   type Start,
-  scopeOptions,
 } from '../../../cli/connection/session.ts'
-import { utcTime } from '../../../cli/output/ago.ts'
+import { formatUtcTime } from '../../../cli/output/ago.ts'
 import { formatTable } from '../../../cli/output/table.ts'
 import { UsageError } from '../../../config/option-parser.ts'
 import type { Experiment, Flag } from '../../../evaluation/model/model.ts'
@@ -47,11 +47,11 @@ export function addExperimentCommand(program: Command, start: Start): void {
       if (end || event || control !== undefined)
         return editFlag(session, key, (flag, conditional) => changeExperiment(conditional, flag, options))
       const { api, namespace, environment, print } = session
-      const path = pathOf('flags', key, 'experiment')
+      const path = buildApiPath('flags', key, 'experiment')
       const report = await api.request({ method: 'GET', path, query: { namespace, environment } }).catch((error) => {
         if (!(error instanceof RejectedError && error.code === 'NOT_FOUND')) throw error
         throw new CommandError(
-          `${key} has no experiment. Start one: flags-mesh experiment ${key} --event NAME${scopeOptions({ namespace })}`,
+          `${key} has no experiment. Start one: flags-mesh experiment ${key} --event NAME${formatScopeOptions({ namespace })}`,
         )
       })
       await print(report, () => describeResults(report as ExperimentResponse))
@@ -63,7 +63,7 @@ async function changeExperiment(session: Session, flag: Flag, options: Experimen
   const { api, namespace, print } = session
   const { event, control, end, reason } = options
   const { key, experiment: held } = flag
-  const path = pathOf('flags', key)
+  const path = buildApiPath('flags', key)
   if (end && !held) throw new CommandError(`${key} has no experiment.`)
   const names = event?.flatMap(parseList) ?? held?.events.map(({ name }) => name)
   if (!names && !end) throw new UsageError('Set --event to an event that the experiment measures.')
@@ -105,7 +105,7 @@ function describeReport(report: Omit<ExperimentResponse, 'warnings'>): string {
     ])
   })
   const table = formatTable([['EVENT', 'VARIATION', 'USERS', 'RESULT', `COMPARED WITH ${control}`], ...rows])
-  const heading = endedAt ? `Final results, ended ${utcTime(endedAt)}\n` : ''
+  const heading = endedAt ? `Final results, ended ${formatUtcTime(endedAt)}\n` : ''
   const sampling = sampledOneIn ? `\nAbout ${subjects} users. ${describeSampling(sampledOneIn)}\n` : ''
   return `${heading}${verdict}\n\n${table}${sampling}`
 }

@@ -1,6 +1,6 @@
 import { type Command, InvalidArgumentError, Option } from 'commander'
 import { CommandError } from '../../../cli/command-error.ts'
-import { environmentNames, unknownEnvironmentText } from '../../../cli/connection/read-environments.ts'
+import { readEnvironmentNames, unknownEnvironmentText } from '../../../cli/connection/read-environments.ts'
 import { readOptional } from '../../../cli/connection/read-optional.ts'
 import type { Session } from '../../../cli/connection/session.ts'
 import { defaultEnvironment } from '../../../evaluation/model/effective-settings.ts'
@@ -53,7 +53,7 @@ export function guardOf(event: string, { worseBy, better, then: action = 'off' }
  */
 export async function chosenEnvironment(session: Session): Promise<string> {
   const { environment } = session
-  const names = await environmentNames(session)
+  const names = await readEnvironmentNames(session)
   const [only = defaultEnvironment] = names
   if (names.length <= 1 || (environment !== undefined && names.includes(environment))) return environment ?? only
   if (environment !== undefined)

@@ -4,20 +4,20 @@ import { joinWithAnd } from '../../../authoring/description/words.ts'
 import { listMetricGuards } from '../../../authoring/releases/metric-guards.ts'
 import { printable } from '../../../base/text/printable.ts'
 import { CommandError } from '../../../cli/command-error.ts'
-import { pathOf } from '../../../cli/connection/api-client.ts'
+import { buildApiPath } from '../../../cli/connection/api-client.ts'
 import { DryRunOption } from '../../../cli/connection/dry-run.ts'
 import { editFlag } from '../../../cli/connection/edit-flags.ts'
 import { readAvailable } from '../../../cli/connection/read-optional.ts'
 import { readHeldStops, reportStops } from '../../../cli/connection/read-stops.ts'
 import {
   addConnectionOptions,
+  formatScopeOptions,
   reasonOption,
   type Session,
   type Start,
-  scopeOptions,
 } from '../../../cli/connection/session.ts'
 import { formatTable } from '../../../cli/output/table.ts'
-import { warningsOf } from '../../../cli/output/warnings-of.ts'
+import { formatWriteWarnings } from '../../../cli/output/warnings-of.ts'
 import { UsageError } from '../../../config/option-parser.ts'
 import type { Flag, Guard, Rollout } from '../../../evaluation/model/model.ts'
 import { rolloutIn } from '../../../evaluation/model/served.ts'
@@ -81,7 +81,7 @@ export function addGuardCommands(program: Command, start: Start): void {
 
 async function showGuards(session: Session, key: string): Promise<void> {
   const { api, namespace, environment, print } = session
-  const path = pathOf('flags', key, 'guards')
+  const path = buildApiPath('flags', key, 'guards')
   const report = (await api.request({ method: 'GET', path, query: { namespace, environment } })) as GuardsResponse
   const stops = await readHeldStops({ ...session, environment: environment ?? 'default' }, key)
   const isOff = stops.some(({ action }) => action === 'off')
@@ -93,7 +93,7 @@ async function showGuards(session: Session, key: string): Promise<void> {
 /** Names the environments that have guards, or else the command that adds one. */
 async function noGuardsText(session: Session, key: string): Promise<string> {
   const { api, namespace, environment = 'default' } = session
-  const flag = await readAvailable<Flag>(api, pathOf('flags', key), { namespace })
+  const flag = await readAvailable<Flag>(api, buildApiPath('flags', key), { namespace })
   const guarded = Object.keys(flag?.environments ?? {}).filter((name) => {
     const rollout = flag && rolloutIn(flag, name)
     return rollout?.guards?.length || listMetricGuards(rollout).length
@@ -101,8 +101,8 @@ async function noGuardsText(session: Session, key: string): Promise<string> {
   const command = flag && rolloutIn(flag, environment) ? `guards add ${key} --event` : `release ${key} --guard`
   const advice =
     guarded.length > 0
-      ? `It has guards in ${joinWithAnd(guarded)}: flags-mesh guards ${key}${scopeOptions({ namespace, environment: guarded[0] })}`
-      : `Add one: flags-mesh ${command} error${scopeOptions(session)}`
+      ? `It has guards in ${joinWithAnd(guarded)}: flags-mesh guards ${key}${formatScopeOptions({ namespace, environment: guarded[0] })}`
+      : `Add one: flags-mesh ${command} error${formatScopeOptions(session)}`
   return `${printable(`${key} has no guards in ${environment}. ${advice}`)}\n`
 }
 
@@ -128,7 +128,7 @@ async function findRollout(session: Session, flag: Flag): Promise<Guarded> {
   const environment = await chosenEnvironment(session)
   const rollout = rolloutIn(flag, environment)
   if (rollout) return { flag, environment, rollout }
-  const release = `flags-mesh release ${key} --guard error${scopeOptions({ namespace, environment })}`
+  const release = `flags-mesh release ${key} --guard error${formatScopeOptions({ namespace, environment })}`
   throw new CommandError(
     `${key} has no percentage in ${environment}, and a guard compares two groups of users. To start with both, run ${release}`,
   )
@@ -168,5 +168,5 @@ async function writeGuards(
   }: { readonly guards: readonly Guard[]; readonly message: string; readonly reason?: string },
 ): Promise<void> {
   const written = await patchRollout(session, { flag, environment }, guardsPatch(rollout, environment, guards), reason)
-  await session.print(written, () => `${printable(message)}\n${warningsOf(written, environment)}`)
+  await session.print(written, () => `${printable(message)}\n${formatWriteWarnings(written, environment)}`)
 }

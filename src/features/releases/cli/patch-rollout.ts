@@ -1,5 +1,5 @@
 import { RejectedError } from '../../../cli/command-error.ts'
-import { pathOf } from '../../../cli/connection/api-client.ts'
+import { buildApiPath } from '../../../cli/connection/api-client.ts'
 import { readAvailable } from '../../../cli/connection/read-optional.ts'
 import type { Session } from '../../../cli/connection/session.ts'
 import { defaultEnvironment } from '../../../evaluation/model/effective-settings.ts'
@@ -30,7 +30,7 @@ export async function patchRollout(
   reason?: string,
 ): Promise<Flag> {
   const query = { ...(await scopeOfPatch(session, environment)), reason }
-  const path = pathOf('flags', flag.key)
+  const path = buildApiPath('flags', flag.key)
   return (await sendPatch(patch, (body) =>
     session.api.request({ method: 'PATCH', path, query, ifMatch: flag.version, body }),
   )) as Flag

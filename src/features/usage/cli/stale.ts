@@ -3,8 +3,8 @@ import { clusterNow } from '../../../base/cluster-clock.ts'
 import { quoteForShell } from '../../../base/text/shell-word.ts'
 import { CommandError } from '../../../cli/command-error.ts'
 import { describeSearch } from '../../../cli/connection/describe-search.ts'
-import { addConnectionOptions, type Start, scopeOptions } from '../../../cli/connection/session.ts'
-import { lastEvaluated } from '../../../cli/output/ago.ts'
+import { addConnectionOptions, formatScopeOptions, type Start } from '../../../cli/connection/session.ts'
+import { formatLastEvaluation } from '../../../cli/output/ago.ts'
 import { formatTable } from '../../../cli/output/table.ts'
 import type { ListedFlag } from '../model/list-stale.ts'
 import { listStale } from '../model/list-stale.ts'
@@ -74,7 +74,7 @@ function describe(report: StaleReport, find: FindSource | undefined): string {
   const rows = listStale(report).map((flag) => [
     flag.namespace === 'default' ? flag.key : `${flag.namespace} ${flag.key}`,
     flag.reasons.map((reason) => sentenceOf(reason, days, flag)).join('; '),
-    flag.lastEvaluatedAt === null ? (flag.uncounted ? 'unknown' : 'never') : lastEvaluated(flag.lastEvaluatedAt),
+    flag.lastEvaluatedAt === null ? (flag.uncounted ? 'unknown' : 'never') : formatLastEvaluation(flag.lastEvaluatedAt),
     flag.owner ?? '',
     usersOf(flag.blockedBy),
     ...(find ? [sourceText(find(flag.key))] : []),
@@ -114,7 +114,7 @@ function adviseNextStep(
   source: readonly SourceReference[] = [],
 ): string {
   if (removable && source.length === 0)
-    return `flags-mesh delete ${quoteForShell(key)}${scopeOptions({ namespace, environment: undefined })}`
+    return `flags-mesh delete ${quoteForShell(key)}${formatScopeOptions({ namespace, environment: undefined })}`
   if (uncounted && !lastEvaluatedAt && source.length === 0) return 'check whether any code still reads it'
   return source.length > 0 || lastEvaluatedAt || usersOf(blockedBy)
     ? 'remove its uses'

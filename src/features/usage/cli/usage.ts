@@ -1,9 +1,9 @@
 import type { Command } from 'commander'
 import { clusterNow } from '../../../base/cluster-clock.ts'
 import { printable } from '../../../base/text/printable.ts'
-import { pathOf } from '../../../cli/connection/api-client.ts'
+import { buildApiPath } from '../../../cli/connection/api-client.ts'
 import { addConnectionOptions, parseCount, type Start } from '../../../cli/connection/session.ts'
-import { lastEvaluated } from '../../../cli/output/ago.ts'
+import { formatLastEvaluation } from '../../../cli/output/ago.ts'
 import { formatTable } from '../../../cli/output/table.ts'
 import { UsageError } from '../../../config/option-parser.ts'
 import type { FlagUsage } from '../schemas.ts'
@@ -20,7 +20,7 @@ export function addUsageCommand(program: Command, start: Start): void {
     .option('--days <number>', 'period to report on', parseCount, 7)
   addConnectionOptions(command, 'namespace', 'environments').action(
     start(async ({ api, namespace, environment, print }, key: string, { days }: { readonly days: number }) => {
-      const path = pathOf('flags', key, 'usage')
+      const path = buildApiPath('flags', key, 'usage')
       if (days === 0) throw new UsageError('--days must be at least 1.')
       await api.readClock()
       const from = new Date(Math.max(0, clusterNow() - days * dayMs)).toISOString()
@@ -46,7 +46,7 @@ function describeUsage(
     String(count),
     `${Number(((100 * count) / evaluations).toPrecision(3))} %`,
   ])
-  const last = lastEvaluatedAt === null ? '' : `Last evaluated ${lastEvaluated(lastEvaluatedAt)}`
+  const last = lastEvaluatedAt === null ? '' : `Last evaluated ${formatLastEvaluation(lastEvaluatedAt)}`
   const by = services.length > 0 ? `, by ${printable(services.join(', '))}` : ''
   return `${formatTable([['VARIATION', 'EVALUATIONS', 'SHARE'], ...rows])}${last}${by}.\n${notice}${others}`
 }
