@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { parseArgs } from 'node:util'
 import { decodeText } from '../base/text/decode-text.ts'
-import { unquoted } from './unquoted.ts'
+import { unquote } from './unquoted.ts'
 
 /** Invalid usage. The program prints this message and exits with code 2. The message never contains secrets. */
 export class UsageError extends Error {}
@@ -19,7 +19,7 @@ export interface SettingFacts {
   /** Returns a sentence about an invalid value for the end of the error, or ''. */
   readonly explain?: (text: string) => string
   /** Returns a probable mistake in a valid value. `typed` is the value with its quotes. */
-  readonly mistakeIn?: (text: string, typed: string) => string | undefined
+  readonly findMistake?: (text: string, typed: string) => string | undefined
 }
 
 /** A setting, whose value is text. */
@@ -36,18 +36,18 @@ export type Values<All extends Settings> = {
   readonly [Name in keyof All]: All[Name] extends Setting<infer T> ? T : never
 }
 
-export function setting<T>(facts: SettingFacts, wanted: string, read: (text: string) => T | null): Setting<T> {
+export function defineSetting<T>(facts: SettingFacts, wanted: string, read: (text: string) => T | null): Setting<T> {
   return { ...facts, wanted, read }
 }
 
 /** Returns the option (`--mesh-port`) for the name of a setting (`meshPort`). */
-function optionOf(name: string): string {
+function toOptionName(name: string): string {
   return `--${name.replaceAll(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`
 }
 
 /** Returns the environment variable (`FLAGS_MESH_PORT`) for the name of a setting (`meshPort`). */
-function variableOf(name: string): string {
-  return `FLAGS_${optionOf(name).slice(2).replaceAll('-', '_').toUpperCase()}`
+function toVariableName(name: string): string {
+  return `FLAGS_${toOptionName(name).slice(2).replaceAll('-', '_').toUpperCase()}`
 }
 
 interface Given {
@@ -82,7 +82,7 @@ export function readSettings<All extends Settings>(
   for (const [name, { default: preset = '', secret = false, wanted, read, ...facts }] of Object.entries(settings)) {
     const found = options.get(name) ?? readVariable(name, secret, env)
     if (found !== undefined) given.add(name)
-    const { text, typed, source } = found ?? { text: preset, typed: preset, source: optionOf(name) }
+    const { text, typed, source } = found ?? { text: preset, typed: preset, source: toOptionName(name) }
     const value = read(text)
     if (value === null)
       complaints.push(`${source} must be ${wanted}${secret ? '' : `, not '${text}'`}.${facts.explain?.(text) ?? ''}`)
@@ -90,7 +90,7 @@ export function readSettings<All extends Settings>(
     const isEmptySecret = secret && found?.text === ''
     const mistake = isEmptySecret
       ? 'is empty, and has no effect'
-      : (quoteMistake(text, source) ?? facts.mistakeIn?.(text, typed))
+      : (quoteMistake(text, source) ?? facts.findMistake?.(text, typed))
     if (mistake !== undefined) mistakes.push(`${source} ${mistake}.`)
   }
   if (complaints.length > 0) throw new UsageError(complaints.join('\n'))
@@ -100,8 +100,8 @@ export function readSettings<All extends Settings>(
 /** Returns the settings for `--help`. */
 export function describeSettings(settings: Settings): string {
   const paragraphs = Object.entries(settings).map(([name, { value, help, default: preset, otherwise, secret }]) => {
-    const option = value === undefined ? optionOf(name) : `${optionOf(name)} ${value}`
-    const variables = secret ? `${variableOf(name)}, ${variableOf(name)}_FILE` : variableOf(name)
+    const option = value === undefined ? toOptionName(name) : `${toOptionName(name)} ${value}`
+    const variables = secret ? `${toVariableName(name)}, ${toVariableName(name)}_FILE` : toVariableName(name)
     const start = option.length < 25 ? option.padEnd(26) : `${option}\n${' '.repeat(28)}`
     return `  ${start}${help}\n${' '.repeat(28)}[${variables}; default: ${preset ?? otherwise ?? 'none'}]`
   })
@@ -109,7 +109,7 @@ export function describeSettings(settings: Settings): string {
 }
 
 function readOptions(settings: Settings, argv: readonly string[]): Map<string, Given> {
-  const names = new Map(Object.keys(settings).map((name) => [optionOf(name).slice(2), name]))
+  const names = new Map(Object.keys(settings).map((name) => [toOptionName(name).slice(2), name]))
   const isSwitch = (name: string) => settings[name]?.value === undefined
   const options = Object.fromEntries(
     [...names].map(([option, name]) => [option, { type: isSwitch(name) ? ('boolean' as const) : ('string' as const) }]),
@@ -151,11 +151,11 @@ const otherVariables = [...clientVariables, 'FLAGS_BASE_PORT', 'FLAGS_CLUSTER_DI
 const besideLinks = [/_SERVICE_(?:HOST|PORT)/, /_PORT_\d{1,5}_(?:TCP|UDP|SCTP)/]
 
 function warningsAbout(settings: Settings, env: NodeJS.ProcessEnv): string[] {
-  const variables = Object.keys(settings).map(variableOf)
+  const variables = Object.keys(settings).map(toVariableName)
   const secrets = Object.entries(settings).filter(([, { secret }]) => secret)
   const known = new Set<string>([
     ...variables,
-    ...secrets.map(([name]) => `${variableOf(name)}_FILE`),
+    ...secrets.map(([name]) => `${toVariableName(name)}_FILE`),
     ...otherVariables,
   ])
   const ours = Object.entries(env).filter(([name, text]) => name.startsWith('FLAGS_') && text !== '')
@@ -178,12 +178,12 @@ export function quoteMistake(text: string, source: string): string | undefined {
 
 /** Reads a variable. Ignores empty ones, because compose and unit files set missing variables to an empty text. */
 function readVariable(name: string, secret: boolean, env: NodeJS.ProcessEnv): Given | undefined {
-  const given = (typed: string, source: string): Given => ({ text: unquoted(typed), typed, source })
-  const variable = variableOf(name)
+  const given = (typed: string, source: string): Given => ({ text: unquote(typed), typed, source })
+  const variable = toVariableName(name)
   const own = given(env[variable] ?? '', variable)
   if (own.text !== '' && !isServiceLink(own.text)) return own
   const source = `${variable}_FILE`
-  const path = secret ? unquoted(env[source] ?? '') : ''
+  const path = secret ? unquote(env[source] ?? '') : ''
   return path === '' ? undefined : given(readSecretFile(path, source), source)
 }
 

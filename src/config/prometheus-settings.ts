@@ -1,5 +1,5 @@
 import { unescape as decodePercent } from 'node:querystring'
-import { setting } from './option-parser.ts'
+import { defineSetting } from './option-parser.ts'
 import { readPublicUrl } from './read-values.ts'
 
 export interface PrometheusServer {
@@ -10,7 +10,7 @@ export interface PrometheusServer {
 
 export const prometheusSettings = {
   /** Secret, because it can contain a password. */
-  prometheusUrl: setting(
+  prometheusUrl: defineSetting(
     {
       value: 'URL',
       secret: true,
@@ -19,7 +19,7 @@ export const prometheusSettings = {
     'a URL that begins with https:// or http://, without a query',
     (text) => (text === '' ? undefined : readServer(text)),
   ),
-  prometheusHeaders: setting(
+  prometheusHeaders: defineSetting(
     { value: 'NAME=VALUE,...', secret: true, help: 'Headers for Prometheus, such as Authorization or X-Scope-OrgID.' },
     'NAME=VALUE pairs separated by commas, like Authorization=Bearer TOKEN,X-Scope-OrgID=shop',
     readHeaders,

@@ -5,7 +5,7 @@ import { resolve } from 'node:path'
 import { type Endpoint, parseAddress } from '../mesh/transport/address.ts'
 import { isName } from '../mesh/transport/fields.ts'
 import { type Keyring, parseKeyring } from '../mesh/transport/keyring.ts'
-import { unquoted } from './unquoted.ts'
+import { unquote } from './unquoted.ts'
 
 // The functions of this file parse the text of a setting, and return null if it is invalid.
 
@@ -28,7 +28,7 @@ export function readPublicUrl(text: string): { readonly url: string } | null {
   return { url: origin + pathname.replace(/\/{1,9}$/, '') }
 }
 
-export function readWhole(text: string, max: number): number | null {
+export function readInteger(text: string, max: number): number | null {
   return /^\d{1,9}$/.test(text) && Number(text) <= max ? Number(text) : null
 }
 
@@ -37,7 +37,7 @@ export function atLeast(least: number, value: number | null): number | null {
 }
 
 export function readPort(text: string): number | null {
-  return readWhole(text, 65_535)
+  return readInteger(text, 65_535)
 }
 
 export function readMulticast(text: string): { readonly endpoint: Endpoint | null } | null {
@@ -49,18 +49,18 @@ export function readMulticast(text: string): { readonly endpoint: Endpoint | nul
 }
 
 /** Ignores empty parts, such as the one after a comma at the end. */
-function partsOf(text: string): string[] {
+function splitList(text: string): string[] {
   return text.split(',').flatMap((part) => part.trim() || [])
 }
 
 export function readSeeds(text: string): readonly Endpoint[] | null {
-  const endpoints = partsOf(text).map(parseAddress)
+  const endpoints = splitList(text).map(parseAddress)
   return endpoints.every((endpoint) => endpoint !== null) ? endpoints : null
 }
 
 export function readOrigins(text: string): readonly string[] | null {
   if (text.toLowerCase() === 'off') return []
-  const origins = partsOf(text)
+  const origins = splitList(text)
   const isOrigin = (origin: string) => origin === '*' || (URL.canParse(origin) && new URL(origin).origin === origin)
   return origins.every(isOrigin) ? origins : null
 }
@@ -69,24 +69,24 @@ export function readOrigins(text: string): readonly string[] | null {
 export function readNetworks(
   text: string,
 ): readonly { readonly address: string; readonly prefixBits: number }[] | null {
-  const networks = partsOf(text).map((part) => {
+  const networks = splitList(text).map((part) => {
     const [, address = '', bits] = /^([^/%]+)(?:\/(\d+))?$/.exec(part) ?? []
     const bitsMax = isIPv4(address) ? 32 : 128
-    const prefixBits = bits === undefined ? bitsMax : atLeast(1, readWhole(bits, bitsMax))
+    const prefixBits = bits === undefined ? bitsMax : atLeast(1, readInteger(bits, bitsMax))
     return isIP(address) === 0 || prefixBits === null ? null : { address, prefixBits }
   })
   return networks.every((network) => network !== null) ? networks : null
 }
 
 export function readNames(text: string): readonly string[] {
-  return partsOf(text)
+  return splitList(text)
 }
 
 /**
  * Warns about an impossible namespace name, such as `billing shop`, because the intended flags would reach browsers.
  */
 export function namespaceMistake(text: string): string | undefined {
-  const wrong = partsOf(text).find((name) => !/^[\w.\-/:]+$/.test(name))
+  const wrong = splitList(text).find((name) => !/^[\w.\-/:]+$/.test(name))
   return wrong === undefined
     ? undefined
     : `contains '${wrong}', which is not a valid namespace: separate names with commas`
@@ -119,7 +119,7 @@ export function readSwitch(text: string): boolean | null {
 
 /** Removes quotes, which secret files can also contain. */
 export function readAdminKey(text: string): string | null {
-  const key = unquoted(text)
+  const key = unquote(text)
   return key === '' || /^[\x21-\x7e]{16,256}$/.test(key) ? key : null
 }
 
@@ -146,16 +146,16 @@ export function directoryMistake(text: string, typed: string): string | undefine
 }
 
 export function readWorkers(text: string): number | null {
-  return text.toLowerCase() === 'auto' ? Math.min(availableParallelism(), 64) : atLeast(1, readWhole(text, 64))
+  return text.toLowerCase() === 'auto' ? Math.min(availableParallelism(), 64) : atLeast(1, readInteger(text, 64))
 }
 
-export function portOf(text: string, least = 0): { readonly port: number } | null {
+export function parsePort(text: string, least = 0): { readonly port: number } | null {
   const port = atLeast(least, readPort(text))
   return port === null ? null : { port }
 }
 
 /** Returns why the node ignores `--workers` and uses one thread; undefined if it does not. */
-export function whyOneWorker(logLevel: string): string | undefined {
+export function explainSingleWorker(logLevel: string): string | undefined {
   if (process.platform !== 'linux') return '--workers requires Linux, where threads can share a port.'
   if (logLevel !== 'debug' && logLevel !== 'trace') return undefined
   return '--workers does not apply with the log level debug, which records each request in the main thread.'

@@ -1,5 +1,5 @@
-import { setting } from './option-parser.ts'
-import { atLeast, readSwitch, readWhole } from './read-values.ts'
+import { defineSetting } from './option-parser.ts'
+import { atLeast, readInteger, readSwitch } from './read-values.ts'
 
 /** Limits for the memory, disk and network that a node uses. */
 export const resourceSettings = {
@@ -8,61 +8,61 @@ export const resourceSettings = {
    * share of `logMbMax`, an entry takes about 500 bytes on disk and 1 KB in memory. With different limits, the nodes
    * keep different entries and their roots differ.
    */
-  logEntriesMax: setting(
+  logEntriesMax: defineSetting(
     {
       value: 'NUMBER',
       default: '100000',
       help: 'Maximum number of entries in the audit log; use the same value on all nodes.',
     },
     'a whole number from 1000 to 100000000',
-    (text) => atLeast(1_000, readWhole(text, 100_000_000)),
+    (text) => atLeast(1_000, readInteger(text, 100_000_000)),
   ),
   /**
    * Size of the compressed entries, in millions of bytes. An entry takes 400 bytes for a flag of 1 KB, and about a
    * fifth of the size of a large flag.
    */
-  logMbMax: setting(
+  logMbMax: defineSetting(
     { value: 'MB', default: '100', help: 'Maximum size of the audit log; use the same value on all nodes.' },
     'a whole number from 1 to 100000',
-    (text) => atLeast(1, readWhole(text, 100_000)),
+    (text) => atLeast(1, readInteger(text, 100_000)),
   ),
   /** Fewer days would let ended sessions of people return. */
-  logDays: setting(
+  logDays: defineSetting(
     {
       value: 'DAYS',
       default: '90',
       help: 'How many days the audit log keeps an entry; use the same value on all nodes.',
     },
     'a whole number from 90 to 3650',
-    (text) => atLeast(90, readWhole(text, 3_650)),
+    (text) => atLeast(90, readInteger(text, 3_650)),
   ),
   /**
    * Size of the registers, in millions of bytes. Prevents a key with the role write from filling the memory of all
    * nodes. The default allows about 50,000 flags with five environments. A node accepts larger rulesets from its peers.
    */
-  rulesetMbMax: setting(
+  rulesetMbMax: defineSetting(
     {
       value: 'MB',
       default: '100',
       help: 'Maximum stored size of all flags and segments. A node needs up to 20 times as much memory, or accepts less.',
     },
     'a whole number from 1 to 100000',
-    (text) => atLeast(1, readWhole(text, 100_000)),
+    (text) => atLeast(1, readInteger(text, 100_000)),
   ),
   /**
    * Limits the counts that a node sends and forwards. The node sends every 5 s if the budget allows it, and at least
    * every 60 s. 2 KB/s suffice for 1,000 active flags on 32 nodes once a minute, which is 5 GB a month.
    */
-  usageBudget: setting(
+  usageBudget: defineSetting(
     {
       value: 'BYTES',
       default: '2048',
       help: 'Bytes per second for sending evaluation counts to other nodes, which happens every 5 to 60 s.',
     },
     'a whole number from 100 to 100000000',
-    (text) => atLeast(100, readWhole(text, 100_000_000)),
+    (text) => atLeast(100, readInteger(text, 100_000_000)),
   ),
-  slowNetwork: setting(
+  slowNetwork: defineSetting(
     {
       default: 'false',
       help: 'Send fewer probes, for slow or metered links. Three nodes notice a crash within 15 s, not 7.',
@@ -71,17 +71,17 @@ export const resourceSettings = {
     readSwitch,
   ),
   /** On ext4, a change takes two flushes because the journal stores its time. With `fdatasync` there are three. */
-  saveSeconds: setting(
+  saveSeconds: defineSetting(
     {
       value: 'SECONDS',
       default: '0',
       help: "How long to buffer other nodes' changes before saving them, to reduce SD card wear. Local writes never wait.",
     },
     'a whole number from 0 to 3600',
-    (text) => readWhole(text, 3_600),
+    (text) => readInteger(text, 3_600),
   ),
   /** Counters cause most flushes of a node, which wear SD cards. */
-  usageInMemory: setting(
+  usageInMemory: defineSetting(
     {
       default: 'false',
       help: 'Keep evaluation counts in memory to reduce SD card wear. A restarted node gets them from its peers.',

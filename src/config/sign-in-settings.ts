@@ -1,39 +1,39 @@
 import type { Keyring } from '../mesh/transport/keyring.ts'
-import { setting, UsageError } from './option-parser.ts'
-import { readPublicUrl, readWhole } from './read-values.ts'
+import { defineSetting, UsageError } from './option-parser.ts'
+import { readInteger, readPublicUrl } from './read-values.ts'
 
 const urlWanted = 'a URL that begins with https://, or http:// on this machine'
 
 /** Settings for OpenID Connect sign-in and CI job tokens. They must be the same on every node. */
 export const signInSettings = {
-  signInIssuer: setting(
+  signInIssuer: defineSetting(
     { value: 'URL', help: 'OpenID Connect provider that people sign in with.' },
     urlWanted,
     readSecureUrl,
   ),
-  signInName: setting(
+  signInName: defineSetting(
     { value: 'NAME', help: 'Name of the identity provider in the dashboard, such as Acme. Default: its host.' },
     'a name of at most 40 characters',
     (text) => (text.length > 40 ? null : text.trim()),
   ),
-  signInClient: setting(
+  signInClient: defineSetting(
     { value: 'ID', help: 'Client ID that you registered with the provider.' },
     'a client id',
     (text) => text,
   ),
-  signInSecret: setting(
+  signInSecret: defineSetting(
     { value: 'SECRET', secret: true, help: 'Client secret; none for a public client.' },
     'a client secret',
     (text) => text,
   ),
   /** The provider accepts a single URL, so people from all nodes return to this one. */
-  signInUrl: setting(
+  signInUrl: defineSetting(
     { value: 'URL', help: 'Dashboard URL. Register it with the provider as a redirect URL, with a trailing slash.' },
     urlWanted,
     readSecureUrl,
   ),
   /** Okta and Dex send groups only for `groups`. Entra and Okta renew sessions only for `offline_access`. */
-  signInScope: setting(
+  signInScope: defineSetting(
     {
       value: 'SCOPES',
       default: 'openid profile email',
@@ -42,16 +42,16 @@ export const signInSettings = {
     'names separated by blanks, with openid',
     (text) => (text.split(' ').includes('openid') && /^[\x21-\x7e ]+$/.test(text) ? text : null),
   ),
-  signInHours: setting(
+  signInHours: defineSetting(
     { value: 'HOURS', default: '8', help: 'How long a session lasts if the provider does not renew it.' },
     'a whole number from 1 to 168',
     (text) => {
-      const hours = readWhole(text, 168)
+      const hours = readInteger(text, 168)
       return hours === 0 ? null : hours
     },
   ),
   /** The operator names them, because nodes send requests to each. */
-  jobIssuers: setting(
+  jobIssuers: defineSetting(
     {
       value: 'URL,...',
       help: "Issuers whose tokens CI jobs can use as an API key. The tokens' audience must be --sign-in-url.",
@@ -89,7 +89,7 @@ interface SignInValues {
 }
 
 /** Returns the settings of `http/`. Throws UsageError if one is missing. */
-export function signInOf(values: SignInValues) {
+export function readSignInSettings(values: SignInValues) {
   const { signInIssuer: issuer, signInClient: client, signInUrl, jobIssuers, adminKey } = values
   if (issuer === '' && jobIssuers.length === 0) return { signIn: undefined, jobTokens: undefined }
   const missing = [

@@ -6,7 +6,7 @@ import { type Hedge, hedgeRequest } from '../../base/hedge-request.ts'
 import { parseJson } from '../../base/json/parse-json.ts'
 import { clockSkewMsMax } from '../../base/limits.ts'
 import { isRefusal, retryRefusals } from '../../base/retry-refusals.ts'
-import { unquoted } from '../../config/unquoted.ts'
+import { unquote } from '../../config/unquoted.ts'
 import { CommandError, RejectedError } from '../command-error.ts'
 import { formatImpact } from '../output/impact-text.ts'
 import { formatWriteWarnings } from '../output/warnings-of.ts'
@@ -84,7 +84,7 @@ export function withRequest(api: ApiClient, request: ApiClient['request']): ApiC
 
 /** Returns the headers with the API key, if there is one. Throws CommandError, which never contains the key. */
 export function buildAuthHeaders({ apiKey }: Access): Record<string, string> {
-  const key = apiKey && unquoted(apiKey)
+  const key = apiKey && unquote(apiKey)
   if (!key) return {}
   if (/^[\x21-\x7e]+$/.test(key)) return { 'x-api-key': key }
   const found = /\s/.test(key)
