@@ -62,7 +62,7 @@ export class Flush {
     this.checkRun(now)
     const changes = this.#sources.flatMap((source) => source.flush(now, isLast))
     if (changes.length > 0) this.#collection.publish(now, changes)
-    const bytes = changes.reduce((sum, change) => sum + bytesOf(change), 0)
+    const bytes = changes.reduce((sum, change) => sum + measureChange(change), 0)
     // On average, each node sends as much as it receives: these bytes from every peer at every flush.
     const affordedMs = (1_000 * bytes * this.#collection.peers().length) / this.#bytesPerSecond
     const untilMinuteMs = flushMsMax - (now.wallMs % flushMsMax)
@@ -70,6 +70,6 @@ export class Flush {
   }
 }
 
-function bytesOf({ key, value }: RegisterChange): number {
+function measureChange({ key, value }: RegisterChange): number {
   return registerOverheadBytes + key.length + (value?.length ?? 0)
 }

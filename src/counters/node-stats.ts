@@ -97,7 +97,7 @@ export class NodeStatsTable implements CounterSource {
       return [this.#publish(null)]
     }
     if (work.atMs - before.atMs < this.#dueAfterMs) return []
-    this.#dueAfterMs = this.#own.load ? nextLoadMs : nextLoadMs * (1 + shareOf(this.#deps.run))
+    this.#dueAfterMs = this.#own.load ? nextLoadMs : nextLoadMs * (1 + toFraction(this.#deps.run))
     this.#before = work
     const load = loadBetween(before, work)
     return isAlike(this.#own.load, load) ? [] : [this.#publish(load)]
@@ -119,7 +119,7 @@ export class NodeStatsTable implements CounterSource {
 }
 
 /** A number from 0 to 1 that depends on the id of the node, which is the beginning of its run ids. */
-function shareOf(run: RunId): number {
+function toFraction(run: RunId): number {
   return Number.parseInt(run.slice(0, 4), 16) / 0x10000
 }
 

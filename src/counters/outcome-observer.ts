@@ -10,7 +10,7 @@ export interface OutcomeObserver {
   /** Counts one request's outcomes, which share a namespace and an environment. Returns a result for each. */
   track(batch: readonly (TrackedOutcome & Trust)[], nowMs: number): Steps<Tracked[]>
   /** Returns the maximum evaluation steps for tracking an outcome, which count towards a request's limit. */
-  stepsOf(outcome: Omit<TrackedOutcome, 'context'>): number
+  countSteps(outcome: Omit<TrackedOutcome, 'context'>): number
 }
 
 /** An event of a subject. */

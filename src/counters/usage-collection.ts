@@ -5,7 +5,7 @@ import { countersProfile } from '../replica/gossip/gossip-profile.ts'
 import type { CollectionEffects } from '../replica/ports.ts'
 import type { Retention } from '../replica/retention.ts'
 import { type GetRegister, parseCounterKey } from './counter-register.ts'
-import { countsKeptMs, isCovered, sliceOf } from './evaluations/slice.ts'
+import { countsKeptMs, isCovered, parseSliceKey } from './evaluations/slice.ts'
 
 export const usageName = 'usage'
 /** The counter kind under which nodes record webhook deliveries. */
@@ -49,7 +49,7 @@ export function usageCollection(effects: CollectionEffects): CollectionDeclarati
 }
 
 function keptMsOf({ key }: RegisterHead, get: GetRegister): number {
-  const slice = sliceOf(key)
+  const slice = parseSliceKey(key)
   if (slice !== undefined) return isCovered(slice, get) ? slice.level.keptMs : countsKeptMs
   const { kind } = parseCounterKey(key)
   if (kind === sampleKind && get(key)?.value?.length !== 0) return Number.POSITIVE_INFINITY

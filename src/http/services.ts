@@ -104,7 +104,7 @@ export interface NodeApi {
   readonly claim: Claim
   /** Remembers the number of clients beyond the end of a node. */
   readonly census?:
-    | Pick<ClientCensus, 'beforeStart' | 'feedFrom' | 'ofStopped' | 'hasLastOf' | 'listCrashed' | 'listGroups'>
+    | Pick<ClientCensus, 'beforeStart' | 'feedFrom' | 'ofStopped' | 'hasFinalCensus' | 'listCrashed' | 'listGroups'>
     | undefined
   /** Copies the database, with everything that the node serves. Missing if it stores nothing. */
   readonly backUp?: (() => Promise<FileHandle>) | undefined

@@ -61,7 +61,7 @@ export interface AppDeps extends NodeApi {
 const noObserver: OutcomeObserver = {
   served: () => undefined,
   track: (batch) => mapInSteps(batch, () => 'unknownEvent'),
-  stepsOf: () => 0,
+  countSteps: () => 0,
 }
 
 const { version } = manifest
@@ -149,7 +149,7 @@ export function createSharedDeps(
       ofFeatures: features.flatMap(({ warnings }) => warnings ?? []),
       ofClients: (flag, permissions, result, former) => [
         ...sdkWarnings(sdkUses.connected(flag.namespace, permissions), flag, result, former),
-        ...anonymous.warningsOf(flag, permissions),
+        ...anonymous.findWarnings(flag, permissions),
       ],
       *ofUnwritten(write, permissions) {
         const warnings = [...(yield* dependentSdkWarnings(sdkUses, write, permissions))]

@@ -2,7 +2,7 @@ import { randomHex, randomInteger } from '../../src/base/random.ts'
 import { parseCounterKey, type RunId } from '../../src/counters/counter-register.ts'
 import type { Cell } from '../../src/counters/evaluations/cells.ts'
 import { EvaluationCounter } from '../../src/counters/evaluations/evaluation-counter.ts'
-import { sliceOf } from '../../src/counters/evaluations/slice.ts'
+import { parseSliceKey } from '../../src/counters/evaluations/slice.ts'
 import { Flush } from '../../src/counters/flush.ts'
 import { noStamp, type Stamp } from '../../src/crdt/stamp.ts'
 import { countsOf } from '../../src/features/usage/model/read-counts.ts'
@@ -173,7 +173,7 @@ function sumsOf(node: SimNode): Map<RunId, number> {
   const usage = usageOf(node)
   const sums = new Map<RunId, number>()
   const [always, never] = [{ fromMs: 0, toMs: Number.POSITIVE_INFINITY }, Number.POSITIVE_INFINITY]
-  const runs = new Set(Array.from(usage.records(), ({ key }) => key).flatMap((key) => sliceOf(key)?.run ?? []))
+  const runs = new Set(Array.from(usage.records(), ({ key }) => key).flatMap((key) => parseSliceKey(key)?.run ?? []))
   for (const run of runs) {
     const records = [...usage.records()].filter(({ key }) => parseCounterKey(key).run === run)
     const takerOf = () => (count: number) => void sums.set(run, (sums.get(run) ?? 0) + count)

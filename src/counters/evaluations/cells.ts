@@ -40,7 +40,7 @@ const others: Cell = { namespace: '', environment: '', flag: '', variation: '', 
 /** The cell that counts evaluations of marked flags. Earlier releases treat it as `others`. */
 export const markedOthers: Cell = { ...others, reason: markReason }
 
-export function markOf(namespace: string, flag: string): Cell {
+export function createMarkCell(namespace: string, flag: string): Cell {
   return { ...markedOthers, namespace, flag }
 }
 
@@ -68,10 +68,10 @@ export class CellNumbers {
 
   of(cell: Cell): number {
     const { namespace, environment, flag, variation, reason } = cell
-    const name = nameOf(cell)
+    const name = toCellKey(cell)
     const held = this.#numbers.get(name)
     if (held !== undefined) return held
-    const kind = kindOf(cell)
+    const kind = classifyCell(cell)
     if (this.#used[kind] >= this.#limits()[kind]) return 0
     this.#used[kind]++
     const number = this.#cells.push({ namespace, environment, flag, variation, reason }) - 1
@@ -97,7 +97,9 @@ export class CellNumbers {
       const limit = this.#limits()[kind]
       const needed = Math.max(limit - this.#used[kind], limit * freedShareMin)
       if (this.#used[kind] < needed) return false
-      return this.#cells.filter((cell, number) => kindOf(cell) === kind && hasEnded(cell, number)).length >= needed
+      return (
+        this.#cells.filter((cell, number) => classifyCell(cell) === kind && hasEnded(cell, number)).length >= needed
+      )
     })
   }
 
@@ -116,11 +118,11 @@ export class CellNumbers {
   }
 }
 
-function kindOf({ reason }: Cell): keyof CellLimits {
+function classifyCell({ reason }: Cell): keyof CellLimits {
   return reason === markReason ? 'marks' : 'counts'
 }
 
-function nameOf({ namespace, environment, flag, reason, variation }: Cell): string {
+function toCellKey({ namespace, environment, flag, reason, variation }: Cell): string {
   // Keys and reasons contain no `|`. Variations can.
   return `${namespace}|${environment}|${flag}|${reason}|${variation}`
 }
@@ -132,7 +134,7 @@ function nameOf({ namespace, environment, flag, reason, variation }: Cell): stri
 function encodePage(cells: readonly Cell[]): Uint8Array {
   let before = ''
   const parts = cells.flatMap((cell) => {
-    const name = nameOf(cell)
+    const name = toCellKey(cell)
     let shared = 0
     while (shared < before.length && name[shared] === before[shared]) shared++
     before = name

@@ -8,8 +8,8 @@ import {
   type CellLimits,
   CellNumbers,
   clientReason,
+  createMarkCell,
   markedOthers,
-  markOf,
   markPeriodMs,
   markReason,
   missingReason,
@@ -69,7 +69,7 @@ export class EvaluationCounter implements CounterSource {
     const number = flag === '' && reason !== missingReason ? 0 : this.#cells.of(cell)
     const isEvaluation = flag !== '' && reason !== missingReason && reason !== clientReason
     this.#count(number || this.#cells.of(markedOthers), count)
-    if (number === 0 && isEvaluation) this.#mark(markOf(namespace, flag))
+    if (number === 0 && isEvaluation) this.#mark(createMarkCell(namespace, flag))
   }
 
   #mark(mark: Cell): void {

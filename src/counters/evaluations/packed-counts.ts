@@ -8,7 +8,7 @@ const bitsMax = 53
  * Returns the bits per count of a block: enough for the highest count minus 1, because no count is 0. A block of ones
  * needs no space.
  */
-export function bitsFor(counts: readonly number[]): number {
+export function computeBitWidth(counts: readonly number[]): number {
   const greatest = Math.max(...counts) - 1
   return greatest < 2 ** 32 ? 32 - Math.clz32(greatest) : 64 - Math.clz32(greatest / 2 ** 32)
 }

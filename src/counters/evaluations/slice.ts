@@ -1,5 +1,5 @@
 import { counterKey, parseCounterKey, type RunId } from '../counter-register.ts'
-import { bitsFor, blockCounts, packedAt, packedBytes, writePacked } from './packed-counts.ts'
+import { blockCounts, computeBitWidth, packedAt, packedBytes, writePacked } from './packed-counts.ts'
 import { VarintReader, writeVarint } from './varint.ts'
 
 const minuteMs = 60_000
@@ -43,7 +43,7 @@ export interface SliceName {
 }
 
 /** Returns the slice of a register, or undefined for other registers. */
-export function sliceOf(key: string): SliceName | undefined {
+export function parseSliceKey(key: string): SliceName | undefined {
   const { kind, run, name } = parseCounterKey(key)
   const level = levels.find((one) => one.kind === kind)
   return level && { level, run, fromMs: Number.parseInt(name, 36) * level.ms }
@@ -68,7 +68,7 @@ export function encodeSlice({ fromMs, untilMs, counts }: Slice): Uint8Array {
       const block = cells
         .slice(at + i, at + Math.min(i + blockCounts, length))
         .map((cell) => counts.get(cell) as number)
-      const bits = bitsFor(block)
+      const bits = computeBitWidth(block)
       bytes.push(bits)
       writePacked(bytes, block, bits)
     }
@@ -78,7 +78,7 @@ export function encodeSlice({ fromMs, untilMs, counts }: Slice): Uint8Array {
   return Uint8Array.from(bytes)
 }
 
-export function untilOf(value: Uint8Array, fromMs: number): number {
+export function readSliceEndMs(value: Uint8Array, fromMs: number): number {
   return fromMs + new VarintReader(value).next() * minuteMs
 }
 
@@ -122,6 +122,6 @@ export function isCovered(
     const longerFromMs = Math.floor(fromMs / longer.ms) * longer.ms
     if (!counts(longer, longerFromMs)) return false
     const value = get(sliceKey(longer, run, longerFromMs))?.value
-    return value != null && untilOf(value, longerFromMs) > fromMs
+    return value != null && readSliceEndMs(value, longerFromMs) > fromMs
   })
 }

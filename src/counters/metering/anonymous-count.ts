@@ -19,7 +19,7 @@ export function noRequests(): AnonymousCount {
 }
 
 /** Returns the count of one request. */
-export function countOf({ targetingKey, sessionId }: EvaluationContext): AnonymousCount {
+export function toAnonymousCount({ targetingKey, sessionId }: EvaluationContext): AnonymousCount {
   return { all: 1, anonymous: targetingKey === undefined ? 1 : 0, hasSessions: sessionId !== undefined }
 }
 

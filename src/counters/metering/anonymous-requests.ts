@@ -47,13 +47,16 @@ export class AnonymousRequests implements AnonymousCounter {
   }
 
   /** Warns about per-user percentages in environments where most requests have no user. */
-  readonly warningsOf = (flag: FlagDefinition, view: { seesEnvironment(name: string): boolean }): readonly Warning[] =>
+  readonly findWarnings = (
+    flag: FlagDefinition,
+    view: { seesEnvironment(name: string): boolean },
+  ): readonly Warning[] =>
     this.#mostlyAnonymous().flatMap((requests) => {
       const { namespace, environment } = requests
       if (namespace !== flag.namespace || !view.seesEnvironment(environment)) return []
       const path = percentageByUser(flag, environment)
       if (path === undefined) return []
-      const message = `splits by user, but most browser and mobile requests in ${environment} have none, so they all get the same variation: ${adviceFor(requests)}`
+      const message = `splits by user, but most browser and mobile requests in ${environment} have none, so they all get the same variation: ${suggestFix(requests)}`
       return [{ code: 'SUBJECT_MISSING', path, message }]
     })
 
@@ -69,7 +72,7 @@ export class AnonymousRequests implements AnonymousCounter {
         })
         if (keys.length === 0) return []
         const place = namespace === 'default' ? environment : `${environment} of the namespace ${namespace}`
-        return `most browser and mobile requests in ${place} have no user, so the percentages of ${abbreviateList(keys, namedMax)} give them all the same variation: ${adviceFor(requests)}`
+        return `most browser and mobile requests in ${place} have no user, so the percentages of ${abbreviateList(keys, namedMax)} give them all the same variation: ${suggestFix(requests)}`
       })
   }
 
@@ -81,7 +84,7 @@ export class AnonymousRequests implements AnonymousCounter {
   }
 }
 
-function adviceFor({ hasSessions }: Requests): string {
+function suggestFix({ hasSessions }: Requests): string {
   return hasSessions
     ? 'split by user or else by session with --by targetingKey,sessionId'
     : 'send a user, or split by an attribute that they have with --by'

@@ -3,7 +3,7 @@ import type { EvaluationContext, Reason } from '../../evaluation/model/model.ts'
 import type { CompiledFlag } from '../../evaluation/ruleset/ruleset.ts'
 import type { ResultCounts } from './buffered-counts.ts'
 import type { EvaluationEvents } from './evaluation-events.ts'
-import { countsIn, type ReporterTrust, type Visitor, visitorOf } from './page-subjects.ts'
+import { identifyVisitor, mayCount, type ReporterTrust, type Visitor } from './page-subjects.ts'
 
 export interface CountedEvaluation {
   readonly variation?: string | undefined
@@ -38,11 +38,11 @@ export interface Enrollment {
 export function createEnrollment(expose: Expose, events: EvaluationEvents | undefined): Enrollment {
   function recordExposure(flag: CompiledFlag, evaluation: CountedEvaluation, request: EvaluationRequest): void {
     const { context, nowMs, trust } = request
-    if (!countsIn(trust, flag.environment)) return
+    if (!mayCount(trust, flag.environment)) return
     // A response with a cast or a default is a copy of the evaluation, which no rollout knows.
     const assignment =
       assignmentOf(evaluation, context, nowMs) ?? assignmentOf(flag.evaluate(context, nowMs), context, nowMs)
-    if (assignment) expose(flag, assignment, nowMs, visitorOf(trust, context))
+    if (assignment) expose(flag, assignment, nowMs, identifyVisitor(trust, context))
   }
 
   function exportEvent(flag: CompiledFlag, evaluation: CountedEvaluation, { context, nowMs }: EvaluationRequest): void {

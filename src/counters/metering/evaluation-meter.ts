@@ -14,16 +14,16 @@ import {
 import type { EvaluationEvents } from './evaluation-events.ts'
 import type { FlagEvaluations } from './flag-series.ts'
 import type { Exists } from './flag-tallies.ts'
-import { FlagTallies, nameOf } from './flag-tallies.ts'
+import { FlagTallies, toTallyKey } from './flag-tallies.ts'
 import type { CountedFlag, Counts } from './flag-tally.ts'
 import { FrequentNames } from './frequent-names.ts'
-import { PageSubjects, type Visitor, visitorOf } from './page-subjects.ts'
+import { identifyVisitor, PageSubjects, type Visitor } from './page-subjects.ts'
 import { UnnamedEnvironments } from './unnamed-environments.ts'
 
 /** Counts evaluations by flag, environment, variation and reason, for the metrics and for the mesh. */
 export interface EvaluationMeter extends Enrollment {
   /** Returns the weight of a subject in guards and bandits, or undefined for full weight. */
-  weightOf(request: EvaluationRequest): Trust | undefined
+  weighSubject(request: EvaluationRequest): Trust | undefined
   /**
    * Counts an evaluation with one lookup and one addition. Also enrolls it. Does both for the flags that it depends
    * on.
@@ -78,18 +78,18 @@ export function createEvaluationMeter({ outcomes, events, exists, ruleset, hashS
   }
   const buffered = new BufferedCounts(add)
   const pages = new PageSubjects(hashSeed)
-  const trustFor = (visitor: Visitor | undefined, nowMs: number) =>
+  const assessVisitor = (visitor: Visitor | undefined, nowMs: number) =>
     visitor && { decides: pages.admit(...visitor, nowMs) }
   const expose: Expose = (flag, assignment, nowMs, visitor) =>
-    outcomes.served(flag, assignment, nowMs, trustFor(visitor, nowMs))
+    outcomes.served(flag, assignment, nowMs, assessVisitor(visitor, nowMs))
   const { enroll, enrollAll } = createEnrollment(expose, events)
 
   return {
     add,
     isDeleted,
-    weightOf: ({ trust, context, nowMs }) => trustFor(visitorOf(trust, context), nowMs),
+    weighSubject: ({ trust, context, nowMs }) => assessVisitor(identifyVisitor(trust, context), nowMs),
     expose,
-    count: counting(add, enroll),
+    count: createEvaluationRecorder(add, enroll),
     enroll,
     enrollAll,
 
@@ -107,7 +107,7 @@ export function createEvaluationMeter({ outcomes, events, exists, ruleset, hashS
     countMissing({ namespace, environment, key }, times = 1) {
       missedCount += times
       const isName = [namespace, environment, key].every((name) => name.length <= keyCharactersMax)
-      missing.add(isName ? nameOf({ namespace, environment, key }) : '', times)
+      missing.add(isName ? toTallyKey({ namespace, environment, key }) : '', times)
     },
 
     *drain(nowMs, take) {
@@ -137,7 +137,10 @@ export function createEvaluationMeter({ outcomes, events, exists, ruleset, hashS
 }
 
 /** Returns a function that counts and enrolls an evaluation, and those of the flags that it depends on. */
-export function counting(add: EvaluationMeter['add'], enroll: EvaluationMeter['enroll']): EvaluationMeter['count'] {
+export function createEvaluationRecorder(
+  add: EvaluationMeter['add'],
+  enroll: EvaluationMeter['enroll'],
+): EvaluationMeter['count'] {
   return (flag, evaluation, request) => {
     const { context, nowMs, userAgent, isBulk } = request
     add(flag, evaluation, { times: 1, userAgent })

@@ -1,5 +1,5 @@
 import { usageFlagsMax } from '../../base/limits.ts'
-import { type Cell, markOf } from '../evaluations/cells.ts'
+import { type Cell, createMarkCell } from '../evaluations/cells.ts'
 import { type FlagEvaluations, FlagSeries, noCounts } from './flag-series.ts'
 import { type CountedFlag, type Counts, FlagTally } from './flag-tally.ts'
 
@@ -69,7 +69,7 @@ export class FlagTallies {
 
   #find(flag: CountedFlag): FlagTally {
     if (this.#marked.has(flag)) return this.#others
-    const name = nameOf(flag)
+    const name = toTallyKey(flag)
     if (this.#byName.size >= usageFlagsMax && !this.#byName.has(name)) return this.#mark(flag)
     const tally = this.#byName.getOrInsertComputed(name, () => new FlagTally(flag))
     this.#byIdentity.set(flag, tally)
@@ -79,12 +79,12 @@ export class FlagTallies {
   #mark(flag: CountedFlag): FlagTally {
     const { namespace, key } = flag
     this.#marked.add(flag)
-    if (this.#exists(namespace, key)) this.#marks.set(`${namespace}|${key}`, markOf(namespace, key))
+    if (this.#exists(namespace, key)) this.#marks.set(`${namespace}|${key}`, createMarkCell(namespace, key))
     return this.#others
   }
 }
 
 /** Joins the names with `|`, which valid names do not contain. Invalid names lose the part after it. */
-export function nameOf({ namespace, environment, key }: CountedFlag): string {
+export function toTallyKey({ namespace, environment, key }: CountedFlag): string {
   return `${namespace}|${environment}|${key}`
 }

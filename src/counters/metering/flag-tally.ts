@@ -90,7 +90,7 @@ export class FlagTally {
     for (const name of clientNames(label)) {
       const client = this.#clients.get(name)
       if (client) client.isHere = true
-      else if (this.#hasPlaceFor(name)) this.#clients.set(name, { isHere: true, toldMs: Number.NEGATIVE_INFINITY })
+      else if (this.#canTrack(name)) this.#clients.set(name, { isHere: true, toldMs: Number.NEGATIVE_INFINITY })
     }
   }
 
@@ -127,7 +127,7 @@ export class FlagTally {
   }
 
   /** Keys and client families have separate limits, so that many libraries cannot crowd out a service. */
-  #hasPlaceFor(name: string): boolean {
+  #canTrack(name: string): boolean {
     const isService = name.startsWith(servicePrefix)
     let count = 0
     for (const other of this.#clients.keys()) if (other.startsWith(servicePrefix) === isService) count++

@@ -63,7 +63,7 @@ export type Visitor = readonly [address: string, subject: string]
 let last: { readonly context: EvaluationContext; readonly subject: string } | undefined
 
 /** Returns undefined for callers without a browser key. */
-export function visitorOf(trust: ReporterTrust | undefined, context: EvaluationContext): Visitor | undefined {
+export function identifyVisitor(trust: ReporterTrust | undefined, context: EvaluationContext): Visitor | undefined {
   if (trust?.pageAddress === undefined) return undefined
   // Uses the whole context, because a rollout can split by any attribute.
   if (last?.context !== context)
@@ -80,7 +80,7 @@ export interface ReporterTrust {
 }
 
 /** Returns the trust in a caller, or undefined if everything counts. */
-export function trustIn(
+export function assessTrust(
   caller: { readonly browser?: boolean | undefined; readonly environments?: readonly string[] | undefined } | null,
   address: string,
 ): ReporterTrust | undefined {
@@ -89,7 +89,7 @@ export function trustIn(
 }
 
 /** True if the key can access the environment of a count. */
-export function countsIn(trust: ReporterTrust | undefined, environment: string): boolean {
+export function mayCount(trust: ReporterTrust | undefined, environment: string): boolean {
   return trust?.environments?.includes(environment) ?? true
 }
 

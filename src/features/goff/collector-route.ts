@@ -61,7 +61,7 @@ export function collectorRoute(app: App, deps: CollectorDeps): void {
       const batch: TrackedOutcome[] = []
       let stepsLeft = requestStepsMax
       const track = (outcome: TrackedOutcome) => {
-        stepsLeft -= outcomes.stepsOf(outcome)
+        stepsLeft -= outcomes.countSteps(outcome)
         if (stepsLeft >= 0) batch.push(outcome)
       }
       await forEachYielding(sent, (event) => {

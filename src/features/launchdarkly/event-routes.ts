@@ -75,7 +75,7 @@ export function eventRoutes(app: App, urls: readonly string[], access: Access, d
     let steps = 0
     let end = 0
     for (const outcome of outcomes) {
-      steps += deps.outcomes.stepsOf({ ...scope, ...outcome }) + stepsAnItem
+      steps += deps.outcomes.countSteps({ ...scope, ...outcome }) + stepsAnItem
       if (steps > requestStepsMax) break
       end++
     }

@@ -1,7 +1,7 @@
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import { flagNotFound } from '../../base/errors.ts'
 import { nodeTime } from '../../base/node-time.ts'
-import { countOf } from '../../counters/metering/anonymous-count.ts'
+import { toAnonymousCount } from '../../counters/metering/anonymous-count.ts'
 import { rulesetFor } from '../../http/access/ruleset-for.ts'
 import { scopeOfRequest } from '../../http/access/scope.ts'
 import { askerOf } from '../../http/access/sender.ts'
@@ -40,7 +40,7 @@ export function unleashFrontendRoutes(app: App, deps: ClientServices): void {
       }
       const context = contextIn(toClientRequest(request))
       const nowMs = nodeTime.wallMs()
-      anonymous.add(scope, countOf(context), nowMs)
+      anonymous.add(scope, toAnonymousCount(context), nowMs)
       const evaluation = flag.evaluate(context, nowMs)
       meter.count(flag, evaluation, { context, nowMs, ...askerOf(request) })
       return reply.send(toggleOf(name, evaluation, ruleset.flag(scope.namespace, name)?.tags))

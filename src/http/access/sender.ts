@@ -4,7 +4,7 @@ import { detach } from '../../base/text/detach.ts'
 import { joinClientLabel } from '../../counters/metering/client-label.ts'
 import type { EvaluationRequest } from '../../counters/metering/enrollment.ts'
 import { clientFamily } from '../../counters/metering/flag-tally.ts'
-import { trustIn } from '../../counters/metering/page-subjects.ts'
+import { assessTrust } from '../../counters/metering/page-subjects.ts'
 
 /** The parts of a request that identify its sender. */
 export interface Sender {
@@ -34,5 +34,5 @@ export function clientLabel({ headers, caller }: Sender): string | undefined {
 
 /** Describes the client of a request for the meter. */
 export function askerOf(request: FastifyRequest): Pick<EvaluationRequest, 'userAgent' | 'trust'> {
-  return { userAgent: clientLabel(request), trust: trustIn(request.caller, request.ip) }
+  return { userAgent: clientLabel(request), trust: assessTrust(request.caller, request.ip) }
 }

@@ -1,6 +1,6 @@
 import type { FastifyRequest } from 'fastify'
 import type { Steps } from '../../base/pauses/steps.ts'
-import { countOf } from '../../counters/metering/anonymous-count.ts'
+import { toAnonymousCount } from '../../counters/metering/anonymous-count.ts'
 import type { Enrollment, EvaluationRequest } from '../../counters/metering/enrollment.ts'
 import type { EvaluationContext } from '../../evaluation/model/model.ts'
 import type { Ruleset } from '../../evaluation/ruleset/ruleset.ts'
@@ -60,7 +60,7 @@ function evaluateForApp(
   const onSent = () => notePoll(request, deps, { kind: route.config.client, isEvaluated: true, isUnchanged, startedMs })
 
   function respond(json: Buffer | null): ClientResponse {
-    if (json) anonymous.add(scope, countOf(context), bulk.nowMs)
+    if (json) anonymous.add(scope, toAnonymousCount(context), bulk.nowMs)
     const headers: Record<string, string> = { etag, 'cache-control': revalidated }
     const warning = scopeWarning(meter, scope, catalog.ruleset)
     if (warning !== undefined) headers['flags-warning'] = warning
@@ -85,7 +85,7 @@ export function evaluateDocument(
   function* evaluate(): Steps<string> {
     yield* format.ruleset.compileIn(scope.namespace, scope.environment) ?? []
     const job = createJob(format, toEvaluationRequest(request, context), meter)
-    anonymous.add(scope, countOf(context), job.request.nowMs)
+    anonymous.add(scope, toAnonymousCount(context), job.request.nowMs)
     return takeText(yield* bulkEvaluation(format.ruleset, scope).evaluateInSteps(job, work))
   }
   return work.run(evaluate())

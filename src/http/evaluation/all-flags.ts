@@ -4,7 +4,7 @@ import { nodeTime } from '../../base/node-time.ts'
 import { yieldEvery } from '../../base/pauses/yield-every.ts'
 import type { Scope } from '../../base/scope.ts'
 import type { EvaluationRequest } from '../../counters/metering/enrollment.ts'
-import { trustIn } from '../../counters/metering/page-subjects.ts'
+import { assessTrust } from '../../counters/metering/page-subjects.ts'
 import type { EvaluationContext } from '../../evaluation/model/model.ts'
 import type { Ruleset } from '../../evaluation/ruleset/ruleset.ts'
 import { clientLabel } from '../access/sender.ts'
@@ -84,7 +84,7 @@ export function openBulk(
 ): { readonly bulk: Bulk; readonly etag: string } {
   const nowMs = nodeTime.wallMs()
   const userAgent = clientLabel({ headers, caller })
-  const trust = trustIn(caller, address)
+  const trust = assessTrust(caller, address)
   const traits = { scope, root: catalog.root(), caller, stale, token, prefix: readForwardedPrefix(headers) }
   const audience = getAudience(traits, catalog.ruleset)
   const slice = audience.timeSlice(nowMs)

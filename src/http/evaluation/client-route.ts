@@ -7,7 +7,7 @@ import type { Catalog } from '../../catalog/ports.ts'
 import type { AnonymousCounter } from '../../counters/metering/anonymous-count.ts'
 import type { Enrollment, EvaluationRequest } from '../../counters/metering/enrollment.ts'
 import type { EvaluationMeter } from '../../counters/metering/evaluation-meter.ts'
-import { trustIn } from '../../counters/metering/page-subjects.ts'
+import { assessTrust } from '../../counters/metering/page-subjects.ts'
 import type { EvaluationContext } from '../../evaluation/model/model.ts'
 import type { ConnectedClients } from '../../receipts/connected-clients.ts'
 import type { Access } from '../access/access.ts'
@@ -152,7 +152,7 @@ export function sendToClient(
 
 /** Describes an evaluation for a client at the current time. */
 export function toEvaluationRequest(request: ClientRequest, context: EvaluationContext): EvaluationRequest {
-  const trust = trustIn(request.caller, request.address)
+  const trust = assessTrust(request.caller, request.address)
   return { context, nowMs: nodeTime.wallMs(), userAgent: clientLabel(request), trust }
 }
 

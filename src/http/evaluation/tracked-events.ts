@@ -7,7 +7,7 @@ import { forEachYielding, yieldEvery } from '../../base/pauses/yield-every.ts'
 import type { Scope } from '../../base/scope.ts'
 import type { Catalog } from '../../catalog/ports.ts'
 import type { EvaluationMeter } from '../../counters/metering/evaluation-meter.ts'
-import { countsIn, mayReport } from '../../counters/metering/page-subjects.ts'
+import { mayCount, mayReport } from '../../counters/metering/page-subjects.ts'
 import type { OutcomeObserver, Tracked, TrackedOutcome, Trust } from '../../counters/outcome-observer.ts'
 import { askerOf } from '../access/sender.ts'
 import type { EventSink } from '../ports.ts'
@@ -41,7 +41,7 @@ export type SentOutcome = Omit<TrackedOutcome, 'namespace' | 'environment'>
 export interface OutcomeDeps {
   readonly catalog: Pick<Catalog, 'ruleset'>
   readonly events?: EventSink | undefined
-  readonly meter: Pick<EvaluationMeter, 'weightOf'>
+  readonly meter: Pick<EvaluationMeter, 'weighSubject'>
   readonly outcomes: OutcomeObserver
 }
 
@@ -57,16 +57,17 @@ export function prepareOutcomes(
 ): () => Promise<Record<Tracked, number>> {
   const tracked = sent.map((event) => ({ ...event, namespace, environment, service: request.caller?.name }))
   const { trust } = askerOf(request)
-  const isCounted = countsIn(trust, catalog.ruleset.environment(namespace, environment))
+  const isCounted = mayCount(trust, catalog.ruleset.environment(namespace, environment))
   const work = new WorkBudget(request)
-  for (const outcome of tracked) work.spendSteps(outcomes.stepsOf(outcome))
+  for (const outcome of tracked) work.spendSteps(outcomes.countSteps(outcome))
   return async () => {
     const counts: Record<Tracked, number> = { taken: 0, unknownEvent: 0, notSplit: 0 }
     const nowMs = nodeTime.wallMs()
     const batch: (TrackedOutcome & Trust)[] = []
     await forEachYielding(tracked, (outcome) => {
       const { event, context, value } = outcome
-      if (isCounted && mayReport(trust, event)) batch.push({ ...outcome, ...meter.weightOf({ trust, context, nowMs }) })
+      if (isCounted && mayReport(trust, event))
+        batch.push({ ...outcome, ...meter.weighSubject({ trust, context, nowMs }) })
       else counts.unknownEvent++
       events?.tracked({ ...outcome, value, subject: context.targetingKey, nowMs })
     })

@@ -7,8 +7,8 @@ import {
 } from '../../counters/metering/anonymous-count.ts'
 import { BufferedCounts } from '../../counters/metering/buffered-counts.ts'
 import type { CountedEvaluation, Enrollment } from '../../counters/metering/enrollment.ts'
-import { counting, type EvaluationMeter } from '../../counters/metering/evaluation-meter.ts'
-import { nameOf } from '../../counters/metering/flag-tallies.ts'
+import { createEvaluationRecorder, type EvaluationMeter } from '../../counters/metering/evaluation-meter.ts'
+import { toTallyKey } from '../../counters/metering/flag-tallies.ts'
 import type { CountedFlag } from '../../counters/metering/flag-tally.ts'
 import { RecentClients } from '../../counters/metering/recent-clients.ts'
 import type { ConnectionCuts } from '../../http/transport/http-server.ts'
@@ -36,7 +36,7 @@ export class ServedCounts {
   constructor({ enroll, enrollAll }: Enrollment) {
     this.enroll = enroll
     this.enrollAll = enrollAll
-    this.count = counting(this.#add, enroll)
+    this.count = createEvaluationRecorder(this.#add, enroll)
     this.countAll = (counts, numbers, request) => {
       this.#buffered.count(counts, numbers, request.userAgent)
       enrollAll(counts, numbers, request)
@@ -49,18 +49,18 @@ export class ServedCounts {
   }
 
   countMissing(flag: CountedFlag): void {
-    this.#missing.getOrInsert(nameOf(flag), [flag, 0])[1]++
+    this.#missing.getOrInsert(toTallyKey(flag), [flag, 0])[1]++
   }
 
   readonly unnamedEnvironments = {
     count: (scope: Scope): void => {
-      this.#unnamed.getOrInsert(nameOf({ ...scope, key: '' }), [scope, 0])[1]++
+      this.#unnamed.getOrInsert(toTallyKey({ ...scope, key: '' }), [scope, 0])[1]++
     },
   }
 
   readonly anonymous: AnonymousCounter = {
     add: (scope, count) =>
-      addCount(this.#ofApps.getOrInsert(nameOf({ ...scope, key: '' }), [scope, noRequests()])[1], count),
+      addCount(this.#ofApps.getOrInsert(toTallyKey({ ...scope, key: '' }), [scope, noRequests()])[1], count),
   }
 
   readonly #add: EvaluationMeter['add'] = (flag, { variation, reason }, { times, userAgent }) => {

@@ -4,7 +4,7 @@ import type { Now } from '../../../src/base/clock.ts'
 import type { RegisterChange } from '../../../src/base/register.ts'
 import type { Cell } from '../../../src/counters/evaluations/cells.ts'
 import { EvaluationCounter } from '../../../src/counters/evaluations/evaluation-counter.ts'
-import { encodeSlice, readCounts, untilOf } from '../../../src/counters/evaluations/slice.ts'
+import { encodeSlice, readCounts, readSliceEndMs } from '../../../src/counters/evaluations/slice.ts'
 import { Flush } from '../../../src/counters/flush.ts'
 import { usageCollection } from '../../../src/counters/usage-collection.ts'
 import { type RegisterRecord, toHead } from '../../../src/crdt/register.ts'
@@ -64,7 +64,7 @@ test('counts of slices are the same after a journey', () => {
       const some = new Map<number, number>()
       readCounts(bytes, numbers.slice(from, from + 3), (at, count) => some.set(from + at, count))
       expect(some).toEqual(new Map([...expected].filter(([cell]) => cell >= from && cell < from + 3)))
-      expect(untilOf(bytes, dayMs)).toBe(dayMs + minutes * minuteMs)
+      expect(readSliceEndMs(bytes, dayMs)).toBe(dayMs + minutes * minuteMs)
     }),
   )
 })

@@ -105,7 +105,7 @@ export class OutcomeTracker implements OutcomeObserver {
   }
 
   /** Returns the maximum steps of `track`, which evaluates the compared flags. */
-  stepsOf({ namespace, environment, event, exposure }: Omit<TrackedOutcome, 'context'>): number {
+  countSteps({ namespace, environment, event, exposure }: Omit<TrackedOutcome, 'context'>): number {
     const seen = exposure && this.#ruleset.find(namespace, environment, exposure.flag)
     const flags = this.#watchersOf(namespace, environment).get(event) ?? []
     return flags.reduce((steps, flag) => steps + flag.steps, seen?.steps ?? 0)

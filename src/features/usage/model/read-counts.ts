@@ -4,10 +4,10 @@ import {
   isCovered,
   type Level,
   levels,
+  parseSliceKey,
   readCounts,
+  readSliceEndMs,
   type SliceName,
-  sliceOf,
-  untilOf,
 } from '../../../counters/evaluations/slice.ts'
 import type { RegisterRecord } from '../../../crdt/register.ts'
 import type { Collection } from '../../../replica/ports.ts'
@@ -60,7 +60,7 @@ export function* countsOf(collection: Pick<Collection, 'records'>, query: Counts
       const { level, fromMs } = name
       if (fromMs + level.ms <= query.fromMs || fromMs >= query.toMs) continue
       if (!isInUse(level, fromMs) || isCovered(name, get, isInUse)) continue
-      const toMs = untilOf(value, fromMs)
+      const toMs = readSliceEndMs(value, fromMs)
       readCounts(value, wanted, (at, count) => inOrder[at]?.(count, fromMs, toMs))
       yield
     }
@@ -71,7 +71,7 @@ function runsOf(records: Iterable<RegisterRecord>): Map<RunId, Run> {
   const runs = new Map<RunId, Run>()
   for (const record of records) {
     const { kind, run } = parseCounterKey(record.key)
-    const name = sliceOf(record.key)
+    const name = parseSliceKey(record.key)
     if ((name === undefined && kind !== cellsKind) || record.value === null) continue
     const held: Run = runs.get(run) ?? { pages: [], slices: new Map() }
     runs.set(run, held)

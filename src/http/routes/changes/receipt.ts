@@ -61,7 +61,7 @@ export function receiptRoute(
     const left = node
       .members()
       .filter(({ state, stateMs }) => state === 'left' && (stateMs ?? lastCensusMs) < lastCensusMs)
-    const uncounted = left.filter(({ id }) => !memberIds.includes(id) && census?.hasLastOf(id) === false)
+    const uncounted = left.filter(({ id }) => !memberIds.includes(id) && census?.hasFinalCensus(id) === false)
     return uncounted.map((member) => [member, undefined])
   }
 
