@@ -106,7 +106,7 @@ export class RegisterMap {
   }
 
   /** Faster than `get`, which can copy the value. */
-  stampOf(key: string): Stamp | undefined {
+  getStamp(key: string): Stamp | undefined {
     return this.#entries.get(key)?.stamp
   }
 
@@ -132,7 +132,7 @@ export class RegisterMap {
   }
 
   /** Returns the registers of a range. The cost depends on the size of its bucket. */
-  entriesIn(range: KeyRange): Entry[] {
+  listEntries(range: KeyRange): Entry[] {
     const entries = this.#bucket(bucketOfRange(range))
     return range.bits === bucketBits ? [...entries] : entries.filter((entry) => covers(range, entry.position))
   }
@@ -142,7 +142,7 @@ export class RegisterMap {
       const count = this.#bucket(range.prefix).length
       return { bits: range.bits, prefix: range.prefix, count, fingerprint: this.#digest.bucket(range.prefix) }
     }
-    return summarizeRange(range, this.entriesIn(range))
+    return summarizeRange(range, this.listEntries(range))
   }
 
   /** Returns a point-in-time view. Call `release` when you are done with it. */

@@ -16,7 +16,7 @@ const partBits = bucketBits + splitBits
 /** The map of a snapshot. */
 interface Source {
   root(): string
-  entriesIn(range: KeyRange): Entry[]
+  listEntries(range: KeyRange): Entry[]
   summarize(range: KeyRange): RangeSummary
 }
 
@@ -41,7 +41,7 @@ export class RegisterSnapshot {
     replaced.getOrInsert(key, entry)
   }
 
-  entriesIn(range: KeyRange): Entry[] {
+  listEntries(range: KeyRange): Entry[] {
     const bucket = bucketOfRange(range)
     if (range.bits === bucketBits) return this.#readBucket(bucket)
     if (this.#lastSplit?.bucket !== bucket) {
@@ -54,11 +54,11 @@ export class RegisterSnapshot {
 
   summarize(range: KeyRange): RangeSummary {
     if (range.bits === bucketBits && !this.#replaced.has(range.prefix)) return this.#map.summarize(range)
-    return summarizeRange(range, this.entriesIn(range))
+    return summarizeRange(range, this.listEntries(range))
   }
 
   #readBucket(bucket: number): Entry[] {
-    const entries = this.#map.entriesIn({ bits: bucketBits, prefix: bucket })
+    const entries = this.#map.listEntries({ bits: bucketBits, prefix: bucket })
     const replaced = this.#replaced.get(bucket)
     if (replaced === undefined) return entries
     const earlier = replaced.values().filter((entry) => entry !== undefined)

@@ -71,7 +71,7 @@ export class NewestWindow {
   }
 
   #isThere({ stamp, key }: Place): boolean {
-    return this.#map.stampOf(key) === stamp
+    return this.#map.getStamp(key) === stamp
   }
 
   /** A sorted array is a valid heap. */

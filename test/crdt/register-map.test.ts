@@ -160,7 +160,7 @@ test('older records keep their bytes and their bucket, and release the buffer th
   const keysOf = (of: RegisterMap) =>
     Array.from({ length: 256 }, (_, prefix) =>
       of
-        .entriesIn({ bits: 8, prefix })
+        .listEntries({ bits: 8, prefix })
         .map(({ key }) => key)
         .sort(),
     )

@@ -28,8 +28,8 @@ test('a snapshot reads like a copy of the map, whatever changes between its read
         if (isForgotten) map.forget(String(changed))
         else put(map, changed, index + 2)
         const range = { bits, prefix: read >>> (32 - bits) }
-        const list = (source: Pick<RegisterMap, 'entriesIn'>) =>
-          source.entriesIn(range).map(({ key, stamp }) => `${key} ${stamp}`)
+        const list = (source: Pick<RegisterMap, 'listEntries'>) =>
+          source.listEntries(range).map(({ key, stamp }) => `${key} ${stamp}`)
         expect(list(snapshot).sort()).toEqual(list(copy).sort())
         expect(snapshot.summarize(range)).toEqual(copy.summarize(range))
       }

@@ -168,7 +168,7 @@ class Confirmations {
   onRequest(now: Now, from: Address, farewell: number): void {
     if (this.#unconfirmed.has(from)) return
     const { map, pendingWrites } = this.#deps
-    const unsaved = new Map(Array.from(pendingWrites.unsavedKeys(), (key) => [key, map.stampOf(key)]))
+    const unsaved = new Map(Array.from(pendingWrites.unsavedKeys(), (key) => [key, map.getStamp(key)]))
     this.#unconfirmed.set(from, { farewell, unsaved })
     pendingWrites.flushSoon()
     this.flush(now)
@@ -179,7 +179,7 @@ class Confirmations {
     const { map, outbox, pendingWrites } = this.#deps
     for (const [peer, { farewell, unsaved }] of this.#unconfirmed) {
       // A newer value is on the disk of its author.
-      const isPending = (key: string) => !pendingWrites.isSaved(key) && map.stampOf(key) === unsaved.get(key)
+      const isPending = (key: string) => !pendingWrites.isSaved(key) && map.getStamp(key) === unsaved.get(key)
       if ([...unsaved.keys()].some(isPending)) continue
       this.#unconfirmed.delete(peer)
       outbox.sendPacket(now, [peer], { farewell })

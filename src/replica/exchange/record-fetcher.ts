@@ -41,7 +41,7 @@ export class RecordFetcher {
   onAnnouncements(now: Now, from: Address, announcements: readonly Announcement[]): void {
     const keys: string[] = []
     for (const { key, stamp, ask } of announcements) {
-      if (!isIssuable(stamp) || (this.#map.stampOf(key) ?? '') >= stamp) continue
+      if (!isIssuable(stamp) || (this.#map.getStamp(key) ?? '') >= stamp) continue
       if ((this.#waiting?.get(key)?.stamp ?? '') >= stamp) continue
       const pull = this.#pending.get(key)
       if (pull !== undefined && pull.stamp >= stamp && now.monotonicMs - pull.askedAtMs < timeoutMs) continue
@@ -60,7 +60,7 @@ export class RecordFetcher {
 
   /** True if a peer has announced a newer version of the register. */
   isPending(key: string): boolean {
-    return (this.#pending.get(key)?.stamp ?? '') > (this.#map.stampOf(key) ?? '')
+    return (this.#pending.get(key)?.stamp ?? '') > (this.#map.getStamp(key) ?? '')
   }
 
   serve(to: Address, keys: readonly string[]): void {

@@ -179,7 +179,7 @@ export class SyncSession {
     for (const theirs of frame.summaries) this.#compare(theirs)
     for (const { bits, prefix, fingerprints } of frame.lists) {
       const lacking = new Set(fingerprints)
-      for (const entry of this.state.entriesIn({ bits, prefix })) {
+      for (const entry of this.state.listEntries({ bits, prefix })) {
         if (!lacking.delete(fingerprintText(entry))) this.#send(entry)
       }
       for (const entry of this.#waitingIn({ bits, prefix })) {
@@ -189,7 +189,7 @@ export class SyncSession {
     }
     for (const want of frame.wants) {
       const wanted = new Set(want.fingerprints)
-      for (const entry of this.state.entriesIn(want)) {
+      for (const entry of this.state.listEntries(want)) {
         if (wanted.has(fingerprintText(entry))) this.#send(entry)
       }
     }
@@ -207,7 +207,7 @@ export class SyncSession {
     }
     while (this.#lists.length > 0 && room > 0) {
       const range = this.#lists.pop() as KeyRange
-      const list = toRangeList(range, this.state.entriesIn(range))
+      const list = toRangeList(range, this.state.listEntries(range))
       lists.push(list)
       room -= listBytes(list)
     }
@@ -250,7 +250,7 @@ export class SyncSession {
     const ours = this.state.summarize(theirs)
     const { high, low } = theirs.fingerprint
     if (ours.count === theirs.count && ours.fingerprint.high === high && ours.fingerprint.low === low) return
-    if (theirs.count === 0) for (const entry of this.state.entriesIn(theirs)) this.#send(entry)
+    if (theirs.count === 0) for (const entry of this.state.listEntries(theirs)) this.#send(entry)
     else if (theirs.bits === positionBits || (ours.count <= listedMax && this.#waitingIn(theirs).length === 0))
       this.#lists.push(theirs)
     // If the peer lists its records, it does not send those that wait here.
@@ -258,7 +258,7 @@ export class SyncSession {
   }
 
   #waitingIn(range: KeyRange): Entry[] {
-    return this.#waiting?.entriesIn(range) ?? []
+    return this.#waiting?.listEntries(range) ?? []
   }
 
   /** The peer has this record. */

@@ -102,7 +102,7 @@ export class ReceivedChecks {
   /** Returns false if the node does not serve the change yet. */
   #respond({ peer, check: { number, key, stamp }, root }: ReceivedCheck): boolean {
     // A full audit log can have removed the register again.
-    const isMerged = (this.#deps.map.stampOf(key) ?? '') >= stamp || root === this.#deps.map.root()
+    const isMerged = (this.#deps.map.getStamp(key) ?? '') >= stamp || root === this.#deps.map.root()
     if (!isMerged) return false
     if (!this.#isActive(key)) {
       this.onProgress()
