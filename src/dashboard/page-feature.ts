@@ -4,7 +4,7 @@ import type { Role } from '../base/roles.ts'
 import type { Flag } from './api/types.ts'
 import type { IconName } from './components/icon.tsx'
 import type { paths } from './screens/paths.ts'
-import type { Asked } from './state/use-response.ts'
+import type { ResponseState } from './state/use-response.ts'
 import type { texts } from './texts.ts'
 
 /**
@@ -98,7 +98,7 @@ export interface Staleness {
   readonly variation?: string | undefined
 }
 
-type Loaded<T> = Omit<Asked<T>, 'again'>
+type Loaded<T> = Omit<ResponseState<T>, 'again'>
 
 /** Hooks that supply evaluation counts to the core pages. Without them, no counts are shown. */
 export interface UsageSource {

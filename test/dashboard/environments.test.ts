@@ -1,15 +1,19 @@
 import { expect, test } from 'vitest'
 import { findAffectedEnvironments } from '../../src/authoring/edits/affected.ts'
 import { isProduction } from '../../src/base/production.ts'
-import { startEnvironment, unusedEnvironments, withScope } from '../../src/dashboard/state/environment-names.ts'
+import {
+  findUnusedEnvironments,
+  pickInitialEnvironment,
+  withScope,
+} from '../../src/dashboard/state/environment-names.ts'
 import type { FlagDefinition } from '../../src/evaluation/model/model.ts'
 
 test('a new tab starts in the last used environment, but in production only if there is no other', () => {
-  expect(startEnvironment(['default', 'staging', 'production'], '')).toBe('default')
-  expect(startEnvironment(['default', 'staging', 'production'], 'default')).toBe('default')
-  expect(startEnvironment(['default', 'staging', 'production'], 'production')).toBe('default')
-  expect(startEnvironment(['default', 'live'], 'deleted')).toBe('default')
-  expect(startEnvironment(['production'], '')).toBe('production')
+  expect(pickInitialEnvironment(['default', 'staging', 'production'], '')).toBe('default')
+  expect(pickInitialEnvironment(['default', 'staging', 'production'], 'default')).toBe('default')
+  expect(pickInitialEnvironment(['default', 'staging', 'production'], 'production')).toBe('default')
+  expect(pickInitialEnvironment(['default', 'live'], 'deleted')).toBe('default')
+  expect(pickInitialEnvironment(['production'], '')).toBe('production')
 })
 
 test('production is recognized by its name, wherever the word stands', () => {
@@ -56,5 +60,5 @@ test.each([
     evaluations,
     startsOff: name !== 'default',
   }))
-  expect(startEnvironment(Object.keys(counts), '', unusedEnvironments(all))).toBe(start)
+  expect(pickInitialEnvironment(Object.keys(counts), '', findUnusedEnvironments(all))).toBe(start)
 })

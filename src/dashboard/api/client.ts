@@ -29,7 +29,7 @@ export class Problem extends Error {
 }
 
 /** Returns how many milliseconds to wait before retrying, or undefined if a retry would fail too. */
-export function retryMsOf(error: unknown): number | undefined {
+export function getRetryDelayMs(error: unknown): number | undefined {
   if (!(error instanceof Problem)) return againMs
   return temporary.includes(error.status) ? Math.max(againMs, error.retryAfterMs) : undefined
 }
@@ -146,7 +146,7 @@ export const writeWarnings = signal<readonly Issue[]>([])
  * Sends a request to the node, and shows the warnings of a write. Throws Problem for error responses, and TypeError
  * without a response.
  */
-export async function ask<T>(path: string, options: AskOptions = {}): Promise<NodeResponse<T>> {
+export async function callApi<T>(path: string, options: AskOptions = {}): Promise<NodeResponse<T>> {
   const response = await send(path, options)
   const text = await response.text()
   const body = (text === '' ? undefined : parseJson(text)) as T
@@ -154,13 +154,13 @@ export async function ask<T>(path: string, options: AskOptions = {}): Promise<No
   // 202 is a proposal, whose message includes the warnings.
   if (options.warnings === 'toast' && result.status !== 202) {
     const known = new Set(options.reviewed?.map(({ message }) => message))
-    writeWarnings.value = warningsOf(result).filter(({ message }) => !known.has(message))
+    writeWarnings.value = readWarnings(result).filter(({ message }) => !known.has(message))
   }
   return result
 }
 
 /** Returns the warnings in the body and in the header of a response. */
-export function warningsOf({ body, headers }: NodeResponse<unknown>): readonly Issue[] {
+export function readWarnings({ body, headers }: NodeResponse<unknown>): readonly Issue[] {
   const { warnings = [] } = (body ?? {}) as { readonly warnings?: readonly Issue[] }
   const message = headers.get('flags-warning')
   return message === null ? warnings : [...warnings, { path: '', message }]
@@ -168,7 +168,7 @@ export function warningsOf({ body, headers }: NodeResponse<unknown>): readonly I
 
 /** Returns the body of a GET request. */
 export async function get<T>(path: string, query?: Options['query']): Promise<T> {
-  return (await ask<T>(path, { query })).body
+  return (await callApi<T>(path, { query })).body
 }
 
 /** Returns the unread response, for streams. */
@@ -202,7 +202,7 @@ export async function send(path: string, options: AskOptions): Promise<Response>
   // Only the page's own URL can be a load balancer.
   const hedge = hedgeRequest(nodeUrl.peek() === '' ? classifyRequest({ ...request, path }) : 'other', clock)
   const deliver = () => hedge(fetchOnce)
-  // Pages retry their reads themselves: see `retryMsOf`.
+  // Pages retry their reads themselves: see `getRetryDelayMs`.
   const response = await (method === 'GET' ? deliver() : retryRefusals(deliver))
   if (Math.abs(clusterNow() - now.peek()) > toleratedOffsetMs) now.value = clusterNow()
   if (response.ok) return response
@@ -220,7 +220,7 @@ export async function send(path: string, options: AskOptions): Promise<Response>
 }
 
 /** Returns whether a node responds, without sending it the API key. '' is the node that served the page. */
-export async function responses(url: string): Promise<boolean> {
+export async function isReachable(url: string): Promise<boolean> {
   const signal = AbortSignal.timeout(responseMsMax)
   return fetch(`${url || root}/api/v1/health/ready`, { credentials: 'omit', signal }).then(
     ({ ok }) => ok,
@@ -229,6 +229,6 @@ export async function responses(url: string): Promise<boolean> {
 }
 
 /** Returns the path of a flag, segment or API key, with its key escaped. */
-export function pathOf(kind: 'flags' | 'segments' | 'keys' | 'environments', key: string): string {
+export function buildApiPath(kind: 'flags' | 'segments' | 'keys' | 'environments', key: string): string {
   return `/${kind}/${encodeURIComponent(key)}`
 }

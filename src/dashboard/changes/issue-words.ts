@@ -2,13 +2,13 @@ import { pathLabel, splitEnvironmentPath, splitResourcePath } from '../../author
 import { formatWarning } from '../../authoring/description/warning-text.ts'
 import { capitalize, isSentence } from '../../authoring/description/words.ts'
 import type { InputIssue } from '../../base/errors.ts'
-import { count } from '../components/format.ts'
+import { formatCount } from '../components/format.ts'
 import { taskTexts } from '../texts/tasks.ts'
 
 const t = taskTexts.faults
 
 /** Describes an issue that the node found in a flag or an imported file, in the dashboard's wording. */
-export function issueWords(issue: InputIssue): string {
+export function describeIssue(issue: InputIssue): string {
   // Only warnings have a code.
   if ('code' in issue) return formatWarning(issue)
   const { path, message } = issue
@@ -28,18 +28,18 @@ const warningsMax = 3
 /** Appends the first warnings to a message, and says how many more there are. */
 export function withWarnings(text: string, warnings: readonly InputIssue[]): string {
   const more = warnings.length - warningsMax
-  const shown = warnings.slice(0, warningsMax).map(issueWords)
+  const shown = warnings.slice(0, warningsMax).map(describeIssue)
   const sentences = [text, ...shown, ...(more > 0 ? [t.moreWarnings(more)] : [])]
   return sentences.map((sentence) => sentence.replace(/\.$/, '')).join('. ')
 }
 
 /** Describes an issue next to its field: `At most 1,000`. */
-export function fieldIssue(issue: InputIssue): string {
+export function describeFieldIssue(issue: InputIssue): string {
   return capitalize(translated(issue))
 }
 
 /** Separates the issues that a node reports as one text, such as `rules[0].if.segment refers to …; rules[1] …`. */
-export function issuesIn(text: string): readonly InputIssue[] {
+export function parseIssues(text: string): readonly InputIssue[] {
   const parts = text === '' ? [] : text.split('; ')
   return parts.map((part) => {
     const [, path = '', message = part] =
@@ -52,7 +52,7 @@ export function issuesIn(text: string): readonly InputIssue[] {
 function translated({ message, cause }: InputIssue): string {
   if (cause?.code === 'WRONG_SUM') return t.sum(cause.sum / 100)
   if (cause?.code === 'NO_VALUES') return t.noValue
-  if (cause?.code === 'TOO_HIGH') return `at most ${count(cause.limit)}`
-  if (cause?.code === 'TOO_LOW') return `at least ${count(cause.limit)}`
+  if (cause?.code === 'TOO_HIGH') return `at most ${formatCount(cause.limit)}`
+  if (cause?.code === 'TOO_LOW') return `at least ${formatCount(cause.limit)}`
   return message.replaceAll(/\brules\[(\d{1,5})\]/g, (_, index) => t.rule(Number(index) + 1))
 }

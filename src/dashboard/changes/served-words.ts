@@ -3,17 +3,17 @@ import { uncapitalize } from '../../authoring/description/words.ts'
 import { settingsIn } from '../../evaluation/model/effective-settings.ts'
 import type { FlagDefinition } from '../../evaluation/model/model.ts'
 import { servedIn } from '../../evaluation/model/served.ts'
-import { exactTime } from '../components/format.ts'
+import { formatExactTime } from '../components/format.ts'
 import { texts } from '../texts.ts'
 
 /** Describes what users get at a time, within a sentence: `production is on for 75%`. */
-export function servedWords(flag: FlagDefinition, environment: string, atMs: number): string {
+export function describeServed(flag: FlagDefinition, environment: string, atMs: number): string {
   return texts.proposals.serves(uncapitalize(describeSettings(flag, environment, atMs)), environment)
 }
 
 /** Describes what users get, and the next step: `On for 40% (60% from Thu 09:00 CET)`. */
-export function stateWords(flag: FlagDefinition, environment: string, nowMs: number): string {
-  const next = describeNextStep(flag, environment, nowMs, exactTime)
+export function describeState(flag: FlagDefinition, environment: string, nowMs: number): string {
+  const next = describeNextStep(flag, environment, nowMs, formatExactTime)
   const off = servedIn(flag, environment, nowMs).enabled ? undefined : describeOffValue(flag, environment)
   return `${off ?? describeSettings(flag, environment, nowMs)}${next ? ` (${next})` : ''}`
 }

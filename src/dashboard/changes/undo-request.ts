@@ -1,7 +1,7 @@
 import type { AuditEntry } from '../api/types.ts'
 
 /** Returns the available action: undo the change, reapply it if a concurrent change overwrote it, or none. */
-export function remedyOf(entry: AuditEntry): 'undo' | 'redo' | undefined {
+export function findUndoAction(entry: AuditEntry): 'undo' | 'redo' | undefined {
   const { kind, conflict, before, after, beforeVersion } = entry
   if ((kind !== 'flag' && kind !== 'segment') || isScheduled(entry) || entry.explains) return undefined
   // The log no longer has the earlier version.

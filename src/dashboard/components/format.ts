@@ -8,7 +8,7 @@ const clock = { hour: '2-digit', minute: '2-digit' } as const
 const zonedClock = { ...clock, timeZoneName: 'short' } as const
 
 /** Returns `24 Dec 2026, 21:40 CET` in local time, the only format for exact times. */
-export function exactTime(at: string | number, precision: Intl.DateTimeFormatOptions = {}): string {
+export function formatExactTime(at: string | number, precision: Intl.DateTimeFormatOptions = {}): string {
   return new Date(at).toLocaleString('en-GB', {
     day: 'numeric',
     month: 'short',
@@ -28,7 +28,7 @@ setInterval(() => {
 const [second, minute, hour, day] = [1_000, 60_000, 3_600_000, 86_400_000] as const
 
 /** Returns a relative time, such as `2 min ago`. Updates with the clock. */
-export function ago(atMs: number): string {
+export function formatAgo(atMs: number): string {
   const ms = Math.max(0, now.value - atMs)
   if (ms < 10 * second) return texts.ago.now
   if (ms < minute) return texts.ago.seconds(Math.round(ms / second))
@@ -38,7 +38,7 @@ export function ago(atMs: number): string {
 }
 
 /** Returns a duration, such as `3.1 s` or `19 min`. */
-export function lasting(ms: number): string {
+export function formatDuration(ms: number): string {
   if (ms < second) return `${Math.round(ms)} ms`
   if (ms < 10 * second) return `${(ms / second).toFixed(1)} s`
   if (ms < 2 * minute) return `${Math.round(ms / second)} s`
@@ -46,18 +46,18 @@ export function lasting(ms: number): string {
 }
 
 /** Returns `11 Dec`, with the year if it is another one. */
-export function dayOf(at: Date): string {
+export function formatDay(at: Date): string {
   const year = at.getFullYear() === new Date(now.value).getFullYear() ? undefined : 'numeric'
   return at.toLocaleDateString('en-GB', { day: 'numeric', month: 'short', year })
 }
 
 /** Returns `14:02` in the local time zone. */
-export function clockTime(at: Date): string {
+export function formatClockTime(at: Date): string {
   return at.toLocaleTimeString('en-GB', clock)
 }
 
 /** `1,204` */
-export function count(number: number): string {
+export function formatCount(number: number): string {
   return number.toLocaleString('en')
 }
 
@@ -67,6 +67,6 @@ export function percent(basisPoints: number): string {
 }
 
 /** Returns the first digits of a root hash, enough to tell two apart. */
-export function short(root: string): string {
+export function shortenHash(root: string): string {
   return root.slice(0, 4)
 }

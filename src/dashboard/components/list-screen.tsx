@@ -1,7 +1,7 @@
 import type { ComponentType, JSX } from 'preact'
 import { useState } from 'preact/hooks'
-import { ask } from '../api/client.ts'
-import { show, showProblem } from '../state/toast.ts'
+import { callApi } from '../api/client.ts'
+import { showProblem, showToast } from '../state/toast.ts'
 import { useResponse } from '../state/use-response.ts'
 import { Button } from './button.tsx'
 import { Screen } from './layout.tsx'
@@ -39,8 +39,8 @@ export function ListScreen<Item extends { readonly id: string }>(props: ListScre
     const { done, hasNoReason } = removal(item)
     try {
       const query = hasNoReason ? {} : { reason }
-      await ask(`${path}/${encodeURIComponent(item.id)}`, { method: 'DELETE', query, warnings: 'toast' })
-      show({ text: done })
+      await callApi(`${path}/${encodeURIComponent(item.id)}`, { method: 'DELETE', query, warnings: 'toast' })
+      showToast({ text: done })
     } catch (error) {
       showProblem(error)
     }
@@ -73,7 +73,7 @@ export function ListScreen<Item extends { readonly id: string }>(props: ListScre
       {removing && (
         <ReasonDialog
           {...removal(removing)}
-          isGrave
+          isDestructive
           onClose={() => setRemoving(undefined)}
           onGo={(reason) => void remove(removing, reason)}
         />

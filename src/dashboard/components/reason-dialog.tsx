@@ -19,7 +19,7 @@ interface ReasonDialogProps {
   /** True if the change requires approval. The button is then `Propose change`. */
   readonly isProposed?: boolean
   /** True for destructive or irreversible actions. */
-  readonly isGrave?: boolean
+  readonly isDestructive?: boolean
   /** The reason that the user has already entered. */
   readonly given?: string
   readonly needsReason?: boolean
@@ -36,7 +36,7 @@ interface ReasonDialogProps {
 /** Asks for the reason of a change. Focuses the field, so that Enter confirms. */
 export function ReasonDialog(props: ReasonDialogProps) {
   const { heading, environment = '', isInProduction = isProduction(environment), text, action, isInvalid } = props
-  const { isWide, isProposed, isGrave, given = '', needsReason, hasNoReason, children, onClose, onGo } = props
+  const { isWide, isProposed, isDestructive, given = '', needsReason, hasNoReason, children, onClose, onGo } = props
   const [reason, setReason] = useState(given)
   return (
     <Dialog heading={heading} isProduction={isInProduction} isWide={isWide} onClose={onClose}>
@@ -79,7 +79,7 @@ export function ReasonDialog(props: ReasonDialogProps) {
           <button
             type="submit"
             disabled={isInvalid}
-            class={`btn ${isGrave ? 'bad' : isInProduction ? 'prod' : 'primary'}`}
+            class={`btn ${isDestructive ? 'bad' : isInProduction ? 'prod' : 'primary'}`}
           >
             {isProposed ? texts.proposals.propose : action}
           </button>

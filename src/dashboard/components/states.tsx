@@ -1,7 +1,7 @@
 import type { ComponentChildren } from 'preact'
 import { useErrorBoundary } from 'preact/hooks'
 import { awaitsApproval, Problem } from '../api/client.ts'
-import { issueWords } from '../changes/issue-words.ts'
+import { describeIssue } from '../changes/issue-words.ts'
 import { taskTexts } from '../texts/tasks.ts'
 import { texts } from '../texts.ts'
 import { Button } from './button.tsx'
@@ -59,7 +59,7 @@ export function ErrorMessage({ problem }: { readonly problem: Error }) {
     <div class="err" role="alert">
       <b>{issues.length > 0 ? taskTexts.faults.notSaved : problem.message}</b>
       {issues.slice(0, issuesMax).map((issue) => (
-        <p>{issueWords(issue)}</p>
+        <p>{describeIssue(issue)}</p>
       ))}
       {issues.length > issuesMax && <p>{texts.entry.more(issues.length - issuesMax)}</p>}
     </div>

@@ -1,5 +1,5 @@
 import { texts } from '../texts.ts'
-import { ago, exactTime } from './format.ts'
+import { formatAgo, formatExactTime } from './format.ts'
 
 /**
  * Shows a relative time, and the author of a change if given. The exact time in the tooltip is formatted on hover,
@@ -8,8 +8,8 @@ import { ago, exactTime } from './format.ts'
 export function Ago({ at, by }: { readonly at: string; readonly by?: string }) {
   return (
     <>
-      <time dateTime={at} onPointerEnter={({ currentTarget }) => (currentTarget.title = exactTime(at))}>
-        {ago(Date.parse(at))}
+      <time dateTime={at} onPointerEnter={({ currentTarget }) => (currentTarget.title = formatExactTime(at))}>
+        {formatAgo(Date.parse(at))}
       </time>
       {by && (
         <>

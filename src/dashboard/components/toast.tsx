@@ -2,8 +2,8 @@ import type { TargetedEvent } from 'preact'
 import { writeWarnings } from '../api/client.ts'
 import { withWarnings } from '../changes/issue-words.ts'
 import { members } from '../state/mesh.ts'
-import { hide, keep, letGo, toast } from '../state/toast.ts'
-import { arrivalText, type Travel } from '../state/travel.ts'
+import { hideToast, holdToast, releaseToast, toast } from '../state/toast.ts'
+import { arrivalText, type Propagation } from '../state/travel.ts'
 import { texts } from '../texts.ts'
 import { Dots } from './dots.tsx'
 
@@ -11,10 +11,17 @@ import { Dots } from './dots.tsx'
 export function ToastPlace() {
   const shown = toast.value
   const leave = ({ currentTarget }: TargetedEvent<HTMLElement>) => {
-    if (!currentTarget.matches(':hover, :focus-within')) letGo()
+    if (!currentTarget.matches(':hover, :focus-within')) releaseToast()
   }
   return (
-    <div class="toasts" role="status" onMouseEnter={keep} onMouseLeave={leave} onFocusIn={keep} onFocusOut={leave}>
+    <div
+      class="toasts"
+      role="status"
+      onMouseEnter={holdToast}
+      onMouseLeave={leave}
+      onFocusIn={holdToast}
+      onFocusOut={leave}
+    >
       <Warnings />
       {shown && (
         <div class={shown.isBad ? 'toast bad' : 'toast'}>
@@ -25,7 +32,7 @@ export function ToastPlace() {
               type="button"
               class="u"
               onClick={() => {
-                hide()
+                hideToast()
                 shown.undo?.()
               }}
             >
@@ -33,12 +40,12 @@ export function ToastPlace() {
             </button>
           )}
           {shown.link && (
-            <a class="u" href={shown.link[0]} onClick={hide}>
+            <a class="u" href={shown.link[0]} onClick={hideToast}>
               {shown.link[1]}
             </a>
           )}
           {shown.explain && <ReasonField key={shown.travel?.version} onGiven={shown.explain} />}
-          <button type="button" class="u" onClick={hide}>
+          <button type="button" class="u" onClick={hideToast}>
             {texts.close}
           </button>
         </div>
@@ -69,7 +76,7 @@ function ReasonField({ onGiven }: { readonly onGiven: (reason: string) => void }
       onSubmit={(event) => {
         event.preventDefault()
         onGiven(String(new FormData(event.currentTarget).get('reason')))
-        hide()
+        hideToast()
       }}
     >
       <input
@@ -85,7 +92,7 @@ function ReasonField({ onGiven }: { readonly onGiven: (reason: string) => void }
   )
 }
 
-function Arrived({ travel }: { readonly travel: Travel }) {
+function Arrived({ travel }: { readonly travel: Propagation }) {
   const has = members.value.filter(({ state }) => state !== 'dead').map(({ address }) => address in travel.tookMs)
   // The connected node is named `here`.
   const there = has.filter(Boolean).length + 1

@@ -22,13 +22,13 @@ export function DeleteFlags({ keys, onClose, onDone }: DeleteFlagsProps) {
       heading={t.heading(keys)}
       text={t.text}
       action={t.action}
-      isGrave
+      isDestructive
       isProposed={protections.value.size > 0}
       onClose={onClose}
       onGo={(reason) => void deleteFlags(keys, reason).then(onDone, showProblem)}
     >
       <PatchPreview patches={Object.fromEntries(keys.map((key) => [key, null]))} />
-      <Evaluations keys={keys} environment="" isGrave />
+      <Evaluations keys={keys} environment="" isDestructive />
     </ReasonDialog>
   )
 }

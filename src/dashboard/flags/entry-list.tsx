@@ -4,12 +4,12 @@ import { isScheduled } from '../changes/undo-request.ts'
 import { Button } from '../components/button.tsx'
 import { ReasonDialog } from '../components/reason-dialog.tsx'
 import { Empty, ErrorMessage } from '../components/states.tsx'
-import { may } from '../state/scope.ts'
+import { hasPermission } from '../state/scope.ts'
 import { undoWrite } from '../state/undo.ts'
 import type { Entries } from '../state/use-response.ts'
 import { taskTexts } from '../texts/tasks.ts'
 import { texts } from '../texts.ts'
-import { Entry, Moment, Who } from './entry.tsx'
+import { Attribution, Entry, Moment } from './entry.tsx'
 import { ImpactPreview } from './impact.tsx'
 
 const t = taskTexts.undo
@@ -29,11 +29,15 @@ export function EntryList({ entries, problem, more, emptyHeading, emptyText, has
       {entries.length === 0 && <Empty icon="now" heading={emptyHeading} text={emptyText} />}
       {entries.length > 0 && (
         <ul class="card">
-          {writesOf(entries).map((write, index, writes) =>
+          {groupByWrite(entries).map((write, index, writes) =>
             write.length === 1 ? (
-              <Entry key={nameOf(write[0])} entry={write[0]} showsKey hasDetails={hasDetails} />
+              <Entry key={identifyEntry(write[0])} entry={write[0]} showsKey hasDetails={hasDetails} />
             ) : (
-              <Batch key={nameOf(write[0])} entries={write} isCut={more !== undefined && index === writes.length - 1} />
+              <Batch
+                key={identifyEntry(write[0])}
+                entries={write}
+                isCut={more !== undefined && index === writes.length - 1}
+              />
             ),
           )}
         </ul>
@@ -46,7 +50,7 @@ export function EntryList({ entries, problem, more, emptyHeading, emptyText, has
 type Write = readonly [AuditEntry, ...AuditEntry[]]
 
 /** Groups the changes of one write, such as an import, which share a version. */
-function writesOf(entries: readonly AuditEntry[]): readonly Write[] {
+function groupByWrite(entries: readonly AuditEntry[]): readonly Write[] {
   const writes = new Map<string, [AuditEntry, ...AuditEntry[]]>()
   for (const entry of entries) {
     // A step of a schedule has the version of the write that scheduled it.
@@ -64,7 +68,7 @@ function withoutProposal(write: Write): Write {
   return first ? [first, ...others] : write
 }
 
-function nameOf({ kind, key, version }: AuditEntry): string {
+function identifyEntry({ kind, key, version }: AuditEntry): string {
   return `${kind} ${key} ${version}`
 }
 
@@ -85,17 +89,17 @@ function Batch({ entries, isCut }: BatchProps) {
       <Moment at={first.at} />
       <div class="about">
         <p class="what">{(isImport ? texts.entry.many : t.many)(entries.length, isCut)}</p>
-        <Who entry={first} />
+        <Attribution entry={first} />
         <details>
           <summary>{texts.entry.details}</summary>
           <ul class="narrow">
             {entries.map((entry) => (
-              <Entry key={nameOf(entry)} entry={entry} showsKey />
+              <Entry key={identifyEntry(entry)} entry={entry} showsKey />
             ))}
           </ul>
         </details>
       </div>
-      {may('write') && (
+      {hasPermission('write') && (
         <Button icon="undo" onClick={() => setAsked(true)}>
           {label}
         </Button>

@@ -13,16 +13,16 @@ import { describeSegmentKey, toSharedKey } from '../../evaluation/model/override
 import { servedIn } from '../../evaluation/model/served.ts'
 import { loggedStopTexts } from '../../evaluation/model/stop.ts'
 import type { AuditEntry } from '../api/types.ts'
-import { changeWords, type Difference, differences } from '../changes/lines.ts'
-import { remedyOf } from '../changes/undo-request.ts'
+import { type Difference, describeChange, listDifferences } from '../changes/lines.ts'
+import { findUndoAction } from '../changes/undo-request.ts'
 import { Button } from '../components/button.tsx'
-import { exactTime, now } from '../components/format.ts'
+import { formatExactTime, now } from '../components/format.ts'
 import { KeyLink } from '../components/item-table.tsx'
 import { EnvironmentBadge } from '../components/reason-dialog.tsx'
 import { Ago } from '../components/time.tsx'
 import { flagPath, proposalPath, segmentPath } from '../screens/paths.ts'
 import { members } from '../state/mesh.ts'
-import { environment, environments, flags, may, namespace } from '../state/scope.ts'
+import { environment, environments, flags, hasPermission, namespace } from '../state/scope.ts'
 import { undoWrite } from '../state/undo.ts'
 import { texts } from '../texts.ts'
 import { DifferenceList } from './difference-list.tsx'
@@ -42,16 +42,16 @@ interface EntryProps {
 
 /** Shows a change with its author, reason and time, and a button to undo it. */
 export function Entry({ entry, showsKey, hasDetails, children }: EntryProps) {
-  const all = differences(entry.before, entry.after, entry.at)
+  const all = listDifferences(entry.before, entry.after, entry.at)
   const reached = listReached(entry, all)
   const linked = reached.find(isProduction) ?? reached.find((name) => name === environment.value) ?? reached[0]
   // If a write changed several environments, its summary describes the one that the link opens.
   const changed = all.toSorted((a, b) => Number(b.environment === linked) - Number(a.environment === linked))
   const [first, ...more] = changed.length > 0 ? joinHeadline(changed) : describeScheduledEntry(entry)
   const killedIn = entry.stops?.find(({ held, action }) => held && action === 'off')?.environment
-  const remedy = killedIn === undefined && remedyOf(entry)
+  const remedy = killedIn === undefined && findUndoAction(entry)
   const isUpdate = entry.before !== null && entry.after !== null
-  const sentence = entry.kind === 'grant' ? grantText(entry) : describeEnvironmentEntry(entry, exactTime)
+  const sentence = entry.kind === 'grant' ? grantText(entry) : describeEnvironmentEntry(entry, formatExactTime)
   const change = entry.kind === 'proposal' ? proposalVerb(entry) : isUpdate && first ? first.summary : undefined
   const stops = loggedStopTexts(entry.stops, first !== undefined)
   return (
@@ -72,7 +72,7 @@ export function Entry({ entry, showsKey, hasDetails, children }: EntryProps) {
             </>
           ))}
         </p>
-        <Who entry={entry} />
+        <Attribution entry={entry} />
         {hasDetails && isUpdate && changed.length > 0 && (
           <details>
             <summary>{t.details}</summary>
@@ -83,7 +83,7 @@ export function Entry({ entry, showsKey, hasDetails, children }: EntryProps) {
         {children}
       </div>
       {killedIn !== undefined && <TurnBackOn entry={entry} name={killedIn} />}
-      {may('write') && remedy && (
+      {hasPermission('write') && remedy && (
         <Button icon="undo" onClick={() => void (remedy === 'undo' ? undo : redo)(entry)}>
           {remedy === 'redo' ? t.redo : texts.undo}
         </Button>
@@ -97,7 +97,7 @@ function undo(entry: AuditEntry): Promise<void> {
   const { version, namespace, kind, key, at } = entry
   return undoWrite(
     { version, namespace, kind, key },
-    texts.undoing.reason(changeWords(entry), exactTime(at)),
+    texts.undoing.reason(describeChange(entry), formatExactTime(at)),
     texts.undoing.done(key),
   )
 }
@@ -105,14 +105,14 @@ function undo(entry: AuditEntry): Promise<void> {
 /** Reapplies an overwritten change to the current version. */
 function redo(entry: AuditEntry): Promise<void> {
   const { version, namespace, kind, key, at } = entry
-  const reason = texts.undoing.reasonAgain(changeWords(entry), exactTime(at))
+  const reason = texts.undoing.reasonAgain(describeChange(entry), formatExactTime(at))
   return undoWrite({ version, namespace, kind, key, again: true }, reason, texts.undoing.doneAgain(key))
 }
 
 /** An undo cannot lift the kill switch. Only turning the flag on does. */
 function TurnBackOn({ entry, name }: { readonly entry: AuditEntry; readonly name: string }) {
   const flag = entry.namespace === namespace.value ? flags.value.get(entry.key) : undefined
-  if (!flag || !may('write', name) || servedIn(flag, name, now.value).enabled) return null
+  if (!flag || !hasPermission('write', name) || servedIn(flag, name, now.value).enabled) return null
   return <Button onClick={() => toggle(flag, name)}>{texts.switchOn.back}</Button>
 }
 
@@ -158,11 +158,15 @@ function grantText({ before, after }: AuditEntry): string {
 }
 
 export function Moment({ at }: { readonly at: string }) {
-  return <time dateTime={at}>{exactTime(at)}</time>
+  return <time dateTime={at}>{formatExactTime(at)}</time>
 }
 
 /** Shows the author, reason and age of a change. The node only matters in a conflict. */
-export function Who({ entry: { actor, node, reason, at, conflict, approval } }: { readonly entry: AuditEntry }) {
+export function Attribution({
+  entry: { actor, node, reason, at, conflict, approval },
+}: {
+  readonly entry: AuditEntry
+}) {
   const said = [
     isolateBidi(actor.name),
     conflict && t.at(nodeName(node)),

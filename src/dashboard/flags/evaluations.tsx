@@ -9,11 +9,11 @@ interface EvaluationsProps {
   /** '' for all environments. */
   readonly environment: string
   /** True if the change breaks programs that still evaluate the flags. */
-  readonly isGrave?: boolean
+  readonly isDestructive?: boolean
 }
 
 /** Shows how many evaluations a day a change of several flags affects. */
-export function Evaluations({ keys, environment, isGrave }: EvaluationsProps) {
+export function Evaluations({ keys, environment, isDestructive }: EvaluationsProps) {
   const counts = useFeatures().usage?.useDay(environment)
   if (!counts) return null
   const { body: day, problem, partial } = counts
@@ -21,7 +21,7 @@ export function Evaluations({ keys, environment, isGrave }: EvaluationsProps) {
   if (!day) return <p class="quiet">{t.counting}</p>
   const count = keys.flatMap((key) => day.get(key) ?? []).reduce((sum, hour) => sum + hour, 0)
   return (
-    <p class={isGrave && count > 0 ? 'bad-t' : 'quiet'}>
+    <p class={isDestructive && count > 0 ? 'bad-t' : 'quiet'}>
       {t.evaluations(count)}
       {partial && ` ${t.partial}`}
     </p>

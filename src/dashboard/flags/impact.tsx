@@ -3,8 +3,8 @@ import { formatWarnings } from '../../authoring/description/warning-text.ts'
 import { describeImpact } from '../../authoring/impact/describe-impact.ts'
 import type { Impact } from '../../authoring/impact/impact.ts'
 import type { Warning } from '../../authoring/warnings/warning.ts'
-import { ask, type Options } from '../api/client.ts'
-import { exactTime } from '../components/format.ts'
+import { callApi, type Options } from '../api/client.ts'
+import { formatExactTime } from '../components/format.ts'
 import { ErrorMessage } from '../components/states.tsx'
 import { namespace } from '../state/scope.ts'
 import { findPatchEnvironment } from '../state/writes.ts'
@@ -12,7 +12,7 @@ import { texts } from '../texts.ts'
 
 /** Says who gains and who loses. */
 export function ImpactList({ impact }: { readonly impact: Impact }) {
-  const { sections, summary } = useMemo(() => describeImpact(impact, exactTime), [impact])
+  const { sections, summary } = useMemo(() => describeImpact(impact, formatExactTime), [impact])
   return (
     <div class="impact">
       {sections.map(({ title, lines }) => (
@@ -59,7 +59,7 @@ export function ImpactPreview({ path, method, query, body, headers, isBrief }: P
     const { signal } = controller
     async function send(): Promise<void> {
       const options = { method, headers, query: dryQuery, body: text, signal, warnings: 'caller' } as const
-      const found = await ask<DryRun>(path, options).then(
+      const found = await callApi<DryRun>(path, options).then(
         ({ body: { impact, warnings } }) => ({ impact, warnings }),
         (error: Error) => ({ error }),
       )

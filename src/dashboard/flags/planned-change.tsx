@@ -1,6 +1,6 @@
 import type { ComponentChildren } from 'preact'
 import { describeSegmentKey } from '../../evaluation/model/override-keys.ts'
-import { differences } from '../changes/lines.ts'
+import { listDifferences } from '../changes/lines.ts'
 import { texts } from '../texts.ts'
 import { DifferenceList } from './difference-list.tsx'
 
@@ -31,7 +31,7 @@ export function PlannedChange({
         </b>{' '}
         <span class={change === 'deleted' ? 'badge bad' : 'badge'}>{texts.import.changes[change]}</span>
       </p>
-      {change === 'updated' && <DifferenceList differences={differences(before ?? null, after ?? null)} />}
+      {change === 'updated' && <DifferenceList differences={listDifferences(before ?? null, after ?? null)} />}
       {children}
     </li>
   )

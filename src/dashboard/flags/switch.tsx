@@ -7,9 +7,9 @@ import { Button } from '../components/button.tsx'
 import { now } from '../components/format.ts'
 import { ReasonDialog } from '../components/reason-dialog.tsx'
 import { protections } from '../state/approvals.ts'
-import { draftIn } from '../state/drafts.ts'
-import { environmentsSwitched, flip, flipping } from '../state/flip.ts'
-import { declared, environments, isProduction, may } from '../state/scope.ts'
+import { findDraft } from '../state/drafts.ts'
+import { findSwitchEnvironments, flip, flipping } from '../state/flip.ts'
+import { declared, environments, hasPermission, isProduction } from '../state/scope.ts'
 import { texts } from '../texts.ts'
 import { PatchPreview } from './impact.tsx'
 import { TurnOnDialog } from './turn-on-dialog.tsx'
@@ -38,10 +38,10 @@ const switchingOn = signal<(Switching & { readonly affected: readonly string[] }
  * leaves out unsaved changes.
  */
 export function toggle(flag: Flag, environment: string): void {
-  if (!may('write', environment) || flipping.peek().has(`${flag.key}|${environment}`)) return
+  if (!hasPermission('write', environment) || flipping.peek().has(`${flag.key}|${environment}`)) return
   const enabled = !servedIn(flag, environment, clusterNow()).enabled
-  const affected = enabled ? environmentsSwitched(flag, environment, true) : []
-  const isAsked = affected.some((name) => isProduction(name) || protections.peek().has(name) || draftIn(flag, name))
+  const affected = enabled ? findSwitchEnvironments(flag, environment, true) : []
+  const isAsked = affected.some((name) => isProduction(name) || protections.peek().has(name) || findDraft(flag, name))
   if (isAsked) switchingOn.value = { flag, environment, affected }
   else void flip(flag, environment, enabled)
 }
@@ -49,7 +49,7 @@ export function toggle(flag: Flag, environment: string): void {
 export function Switch({ flag, environment, enabled, isLarge, onToggle }: SwitchProps) {
   const target = flipping.value.get(`${flag.key}|${environment}`)
   const isOn = target ?? enabled
-  const isAllowed = may('write', environment)
+  const isAllowed = hasPermission('write', environment)
   return (
     <button
       type="button"
@@ -68,7 +68,7 @@ export function Switch({ flag, environment, enabled, isLarge, onToggle }: Switch
 /** Returns where the user can turn the flag off: the selected environment first, and then production. */
 function listKillable({ flag, environment }: Switching): readonly string[] {
   const names = new Set([environment, ...environments.value.filter(isProduction)])
-  return [...names].filter((name) => may('write', name) && servedIn(flag, name, now.value).enabled)
+  return [...names].filter((name) => hasPermission('write', name) && servedIn(flag, name, now.value).enabled)
 }
 
 /** Turns a flag off after a confirmation. Shown while it is on in the selected environment or in production. */
@@ -93,7 +93,7 @@ export function SwitchOffDialog() {
   if (!switchingOff.value) return null
   const { flag } = switchingOff.value
   const [environment = switchingOff.value.environment, ...others] = listKillable(switchingOff.value)
-  const switched = environmentsSwitched(flag, environment, false)
+  const switched = findSwitchEnvironments(flag, environment, false)
   const close = () => {
     switchingOff.value = undefined
   }
@@ -107,7 +107,7 @@ export function SwitchOffDialog() {
       environment={environment}
       text={`${effect} ${texts.switchOff.holds}`}
       action={texts.switchOff.go(environment)}
-      isGrave
+      isDestructive
       onClose={close}
       onGo={(reason) => flip(flag, environment, false, { reason, hold: true })}
     >

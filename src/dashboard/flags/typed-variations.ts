@@ -16,12 +16,15 @@ export interface TypedVariation {
 }
 
 /** Returns the variations that a new flag of this type starts with. It serves the first while it is off. */
-export function firstVariations(type: FlagType): readonly TypedVariation[] {
+export function createInitialVariations(type: FlagType): readonly TypedVariation[] {
   const values = { boolean: ['false', 'true'], string: ['', ''], number: ['0', '1'], json: ['{}', '{}'] }[type]
   return ['off', 'on'].map((name, index) => ({ name, text: values[index] as string }))
 }
 
-export function typedVariations(type: FlagType, variations: Readonly<Record<string, Json>>): readonly TypedVariation[] {
+export function toTypedVariations(
+  type: FlagType,
+  variations: Readonly<Record<string, Json>>,
+): readonly TypedVariation[] {
   return Object.entries(variations).map(([name, value]) => ({
     name,
     text: type === 'string' && typeof value === 'string' ? value : JSON.stringify(value, null, type === 'json' ? 2 : 0),
@@ -35,15 +38,19 @@ function parsed(type: FlagType, text: string): Json | undefined {
 }
 
 /** Returns the first issue of a variation, or ''. */
-export function issueOf(type: FlagType, all: readonly TypedVariation[], { name, text }: TypedVariation): string {
+export function findVariationIssue(
+  type: FlagType,
+  all: readonly TypedVariation[],
+  { name, text }: TypedVariation,
+): string {
   if (name.trim() === '') return t.noName
   if (all.filter((one) => one.name === name).length > 1) return t.sameName
   if (parsed(type, text) !== undefined) return ''
-  return type === 'json' ? texts.noJson(jsonIssue(text)) : type === 'number' ? t.noNumber : t.noBoolean
+  return type === 'json' ? texts.noJson(findJsonIssue(text)) : type === 'number' ? t.noNumber : t.noBoolean
 }
 
 /** Returns why the node would reject a JSON text or ignore a part of it, or ''. */
-export function jsonIssue(text: string): string {
+export function findJsonIssue(text: string): string {
   try {
     let repeated = ''
     const rounded = findLongNumber(parseDefinition(text, (warning) => (repeated = warning)))
@@ -60,7 +67,7 @@ export function areAllEqual(variations: Readonly<Record<string, Json>>): boolean
 }
 
 /** Returns the variations of a flag, or undefined if one of them has an issue. */
-export function variationsOf(type: FlagType, all: readonly TypedVariation[]): Record<string, Json> | undefined {
-  if (all.some((one) => issueOf(type, all, one) !== '')) return undefined
+export function parseVariations(type: FlagType, all: readonly TypedVariation[]): Record<string, Json> | undefined {
+  if (all.some((one) => findVariationIssue(type, all, one) !== '')) return undefined
   return Object.fromEntries(all.map(({ name, text }) => [name, parsed(type, text) as Json]))
 }

@@ -1,7 +1,7 @@
 import type { Flag } from '../api/types.ts'
 import { percent } from '../components/format.ts'
 import { flagPath } from '../screens/paths.ts'
-import { draftIn, stateIn } from '../state/drafts.ts'
+import { findDraft, readDraftState } from '../state/drafts.ts'
 import { texts } from '../texts.ts'
 
 interface UnsavedProps {
@@ -13,12 +13,12 @@ interface UnsavedProps {
 
 /** Warns that an action uses the saved versions of flags with unsaved changes, and links to them. */
 export function Unsaved({ flags, environments, onOpen }: UnsavedProps) {
-  const found = flags.filter((flag) => environments.some((name) => draftIn(flag, name)))
+  const found = flags.filter((flag) => environments.some((name) => findDraft(flag, name)))
   return (
     <>
       {found.map((flag) => (
         <p class="note">
-          {texts.save.notIncluded(shareOf(flag, environments))}{' '}
+          {texts.save.notIncluded(formatUnsavedShare(flag, environments))}{' '}
           <a class="link" href={flagPath(flag.key)} onClick={onOpen}>
             {flag.key}
           </a>
@@ -29,11 +29,11 @@ export function Unsaved({ flags, environments, onOpen }: UnsavedProps) {
 }
 
 /** Returns the unsaved percentage, or '' if the draft does not change it. */
-function shareOf(flag: Flag, environments: readonly string[]): string {
+function formatUnsavedShare(flag: Flag, environments: readonly string[]): string {
   for (const name of environments) {
-    const held = draftIn(flag, name)
-    const share = held && stateIn(held.mine, name).share
-    if (held && share !== undefined && share !== stateIn(held.base, name).share) return percent(share)
+    const held = findDraft(flag, name)
+    const share = held && readDraftState(held.mine, name).share
+    if (held && share !== undefined && share !== readDraftState(held.base, name).share) return percent(share)
   }
   return ''
 }

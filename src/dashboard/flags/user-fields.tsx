@@ -1,7 +1,7 @@
 import { useId } from 'preact/hooks'
 import { TextField } from '../components/fields.tsx'
 import { Suggestions } from '../components/suggestions.tsx'
-import { type AskedUser, askedUsers, userOf } from '../state/asked-user.ts'
+import { type AskedUser, askedUsers, recallUser } from '../state/asked-user.ts'
 import { texts } from '../texts.ts'
 
 const t = texts.tryIt
@@ -23,7 +23,7 @@ export function UserFields({ user, rows, onChange }: UserFieldsProps) {
         list={id}
         value={user.key}
         placeholder={t.userExample}
-        onText={(key) => onChange(user.attributes === '' ? userOf(key) : { ...user, key })}
+        onText={(key) => onChange(user.attributes === '' ? recallUser(key) : { ...user, key })}
       />
       <Suggestions id={id} values={askedUsers.value.map(({ key }) => key)} />
       <label class="field grow">

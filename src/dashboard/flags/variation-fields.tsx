@@ -3,7 +3,7 @@ import { Button, RemoveButton } from '../components/button.tsx'
 import { SelectField, TextField } from '../components/fields.tsx'
 import { JsonEditor } from '../components/json-editor.tsx'
 import { taskTexts } from '../texts/tasks.ts'
-import { issueOf, type TypedVariation } from './typed-variations.ts'
+import { findVariationIssue, type TypedVariation } from './typed-variations.ts'
 
 const t = taskTexts.variations
 
@@ -24,7 +24,7 @@ export function VariationFields({ type, all, isWithoutValues, describe, onChange
   return (
     <div class="variations">
       {all.map((one, index) => {
-        const issue = issueOf(type, all, one)
+        const issue = findVariationIssue(type, all, one)
         return (
           <div class="fields">
             <TextField

@@ -1,6 +1,6 @@
 import type { FlagDefinition, Weight } from '../api/types.ts'
 import { percent } from '../components/format.ts'
-import { lookOf } from './look.ts'
+import { pickVariationStyle } from './look.ts'
 
 type Flag = Pick<FlagDefinition, 'variations' | 'offVariation'>
 
@@ -52,7 +52,7 @@ export function VariationShapes() {
 
 /** Shows a variation with its shape, color and name. */
 export function Variation({ flag, name }: { readonly flag: Flag; readonly name: string }) {
-  const look = lookOf(flag, name)
+  const look = pickVariationStyle(flag, name)
   return (
     <span class="var">
       {look > 0 && (
@@ -68,13 +68,13 @@ export function Variation({ flag, name }: { readonly flag: Flag; readonly name: 
 const barWidth = 46
 
 /** Shows the weights of three or more variations as a bar with their patterns. */
-export function Division({ flag, weights }: { readonly flag: Flag; readonly weights: readonly Weight[] }) {
+export function WeightBar({ flag, weights }: { readonly flag: Flag; readonly weights: readonly Weight[] }) {
   let at = 0
   const parts = weights.map(({ variation, weight }) => {
     const x = at
     const width = (weight / 10_000) * barWidth
     at += width
-    const look = lookOf(flag, variation)
+    const look = pickVariationStyle(flag, variation)
     return (
       <rect x={x} width={Math.max(0, width - 1)} height="10" fill={look > 0 ? `url(#p${look})` : 'var(--text-3)'} />
     )

@@ -1,5 +1,5 @@
 import { nodeUrl, notLoaded } from '../api/client.ts'
-import { clockTime, now } from '../components/format.ts'
+import { formatClockTime, now } from '../components/format.ts'
 import { Icon } from '../components/icon.tsx'
 import { NotLoaded } from '../components/states.tsx'
 import { paths } from '../screens/paths.ts'
@@ -20,7 +20,7 @@ export function Banner() {
     <div class="banner" role="status">
       <Icon name="cut" />
       <span class="grow">
-        <b>{t.cutOff(mesh.value.self.name, clockTime(cutOff))}</b> {t.cutOffMeans(clockTime(cutOff))}
+        <b>{t.cutOff(mesh.value.self.name, formatClockTime(cutOff))}</b> {t.cutOffMeans(formatClockTime(cutOff))}
       </span>
       <a class="link" href={paths.mesh}>
         {t.details}
@@ -66,7 +66,7 @@ function Lost({ since }: { readonly since: Date }) {
     <div class="banner" role="status">
       <Icon name="cut" />
       <span class="grow">
-        <b>{t.lost(clockTime(since))}</b> {t.lostMeans}
+        <b>{t.lost(formatClockTime(since))}</b> {t.lostMeans}
       </span>
       {others.length > 0 && <span>{t.elsewhere}</span>}
       {others.slice(0, 3).map(({ name, url }) => (

@@ -6,12 +6,20 @@ import { Facts } from '../components/facts.tsx'
 import { Icon } from '../components/icon.tsx'
 import { Menu } from '../components/menu.tsx'
 import { paths } from '../screens/paths.ts'
-import { approvalsOf } from '../state/approvals.ts'
+import { describeRequiredApprovals } from '../state/approvals.ts'
 import { chooseNamespace, lostSince } from '../state/connection.ts'
 import { agreeing, cutOffSince, members, mesh } from '../state/mesh.ts'
-import { chooseEnvironment, environment, environments, isProduction, may, namespace, self } from '../state/scope.ts'
+import {
+  chooseEnvironment,
+  environment,
+  environments,
+  hasPermission,
+  isProduction,
+  namespace,
+  self,
+} from '../state/scope.ts'
 import { isSignedIn, signOut } from '../state/session.ts'
-import { turnTheme } from '../state/theme.ts'
+import { toggleTheme } from '../state/theme.ts'
 import { taskTexts } from '../texts/tasks.ts'
 import { texts } from '../texts.ts'
 import { isNamingEnvironment, NewEnvironment } from './new-environment.tsx'
@@ -40,7 +48,7 @@ const label = texts.header.theme
 
 export function ThemeButton() {
   return (
-    <button type="button" class="iconbtn themebtn" aria-label={label} title={label} onClick={turnTheme}>
+    <button type="button" class="iconbtn themebtn" aria-label={label} title={label} onClick={toggleTheme}>
       <Icon name="moon" />
     </button>
   )
@@ -156,9 +164,9 @@ function openSearch(): void {
 function EnvironmentChoice() {
   const name = environment.value
   return (
-    <label class={isProduction(name) ? 'select envbadge' : 'select'} title={approvalsOf(name)}>
+    <label class={isProduction(name) ? 'select envbadge' : 'select'} title={describeRequiredApprovals(name)}>
       {!isProduction(name) && <span class="quiet envlabel">{t.environment}</span>}
-      {approvalsOf(name) && <Icon name="lock" size={14} />}
+      {describeRequiredApprovals(name) && <Icon name="lock" size={14} />}
       <span class="ellipsis">{name}</span>
       <select
         id="environment"
@@ -174,7 +182,7 @@ function EnvironmentChoice() {
         {environments.value.map((one) => (
           <option value={one}>{one}</option>
         ))}
-        {may('write') && <option value="">{taskTexts.environment.option}</option>}
+        {hasPermission('write') && <option value="">{taskTexts.environment.option}</option>}
       </select>
     </label>
   )

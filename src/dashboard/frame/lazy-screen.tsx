@@ -3,7 +3,7 @@ import type { ComponentChildren, ComponentType } from 'preact'
 import { pageFeatures } from '../../features/screens.ts'
 import { Skeleton } from '../components/states.tsx'
 import type { Features, Lazy } from '../page-feature.ts'
-import { componentOf, loadedComponents } from './panels.tsx'
+import { loadedComponents, resolveComponent } from './panels.tsx'
 
 type Screens = typeof import('../screens/other-screens.ts')
 type DialogName = 'NewFlag' | 'DeletedFlags'
@@ -44,7 +44,7 @@ export function lazyScreen(
 ): ComponentType {
   return () => {
     const Screen: ComponentType | undefined =
-      typeof screen === 'string' ? coreScreens.value?.[screen] : componentOf(screen)
+      typeof screen === 'string' ? coreScreens.value?.[screen] : resolveComponent(screen)
     return Screen ? <Screen /> : until
   }
 }

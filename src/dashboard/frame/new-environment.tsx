@@ -1,13 +1,13 @@
 import { signal } from '@preact/signals'
 import { useState } from 'preact/hooks'
 import { createInitialSettings } from '../../authoring/edits/copy-settings.ts'
-import { pathOf } from '../api/client.ts'
+import { buildApiPath } from '../api/client.ts'
 import { SelectField, TextField } from '../components/fields.tsx'
 import { FormDialog } from '../components/form-dialog.tsx'
 import { changeFlags } from '../state/bulk.ts'
 import { loadDeclared } from '../state/declared.ts'
 import { chooseEnvironment, environments, flags, namespaceOfSettings } from '../state/scope.ts'
-import { show } from '../state/toast.ts'
+import { showToast } from '../state/toast.ts'
 import { write } from '../state/writes.ts'
 import { taskTexts } from '../texts/tasks.ts'
 
@@ -27,16 +27,16 @@ function Naming() {
   const close = () => {
     isNamingEnvironment.value = false
   }
-  const wrong = issueOf(name)
+  const wrong = validateName(name)
   async function create(): Promise<void> {
-    await write('', pathOf('environments', name), {
+    await write('', buildApiPath('environments', name), {
       method: 'PUT',
       query: { namespace: namespaceOfSettings.peek(), inherit: from === inherited ? 'true' : undefined },
     })
     void loadDeclared()
     const all = [...flags.peek().values()]
-    if (from === inherited) show({ text: t.doneInheriting(name) })
-    else if (from === '' || all.length === 0) show({ text: t.done(name) })
+    if (from === inherited) showToast({ text: t.doneInheriting(name) })
+    else if (from === '' || all.length === 0) showToast({ text: t.done(name) })
     else {
       const patches = Object.fromEntries(all.map((flag) => [flag.key, createInitialSettings(flag, from)]))
       await changeFlags(patches, { environment: name, done: t.done(name) })
@@ -69,7 +69,7 @@ function Naming() {
   )
 }
 
-function issueOf(name: string): string {
+function validateName(name: string): string {
   if (name === '') return ''
   if (!/^[\w.\-/:]+$/.test(name)) return t.wrong
   return environments.value.includes(name) ? t.taken(name) : ''

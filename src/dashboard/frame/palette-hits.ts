@@ -26,26 +26,26 @@ const segmentsShownMax = 4
  * Returns matching flags: first those whose key starts with the text, then those whose key contains it, then those with
  * the text in their other information.
  */
-export function flagHits(wanted: string): readonly Hit[] {
+export function searchFlags(wanted: string): readonly Hit[] {
   const found: [Flag[], Flag[], Flag[]] = [[], [], []]
   for (const flag of flags.value.values()) {
     const at = flag.key.toLowerCase().indexOf(wanted)
     if (at >= 0) found[at === 0 ? 0 : 1].push(flag)
-    else if (wordsOf(flag).toLowerCase().includes(wanted)) found[2].push(flag)
+    else if (buildSearchText(flag).toLowerCase().includes(wanted)) found[2].push(flag)
     if (found[0].length === flagsShownMax) break
   }
   return found
     .flat()
     .slice(0, flagsShownMax)
-    .map((flag) => ({ icon: 'flag', label: flag.key, path: flagPath(flag.key), note: noteOf(flag), flag }))
+    .map((flag) => ({ icon: 'flag', label: flag.key, path: flagPath(flag.key), note: describeFlag(flag), flag }))
 }
 
 /** Returns the texts that searches cover in addition to the key. */
-export function wordsOf({ name, description, owner, tags }: Flag): string {
+export function buildSearchText({ name, description, owner, tags }: Flag): string {
   return [name, description, owner, ...(tags ?? [])].join(' ')
 }
 
-function noteOf(flag: Flag): string {
+function describeFlag(flag: Flag): string {
   return texts.palette.state(describeSettings(flag, environment.value, clusterNow()), environment.value)
 }
 
@@ -62,7 +62,7 @@ export function distantHits(found: SearchResult['flags']): readonly Hit[] {
     }))
 }
 
-export function segmentHits(wanted: string, segments: readonly Segment[]): readonly Hit[] {
+export function searchSegments(wanted: string, segments: readonly Segment[]): readonly Hit[] {
   return segments
     .filter(({ key, description = '' }) => `${key} ${description}`.toLowerCase().includes(wanted))
     .slice(0, segmentsShownMax)

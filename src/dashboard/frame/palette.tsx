@@ -13,7 +13,7 @@ import { environment } from '../state/scope.ts'
 import { useResponse, useSegments } from '../state/use-response.ts'
 import { texts } from '../texts.ts'
 import { features } from './lazy-screen.tsx'
-import { distantHits, flagHits, type Hit, segmentHits, userHits } from './palette-hits.ts'
+import { distantHits, type Hit, searchFlags, searchSegments, userHits } from './palette-hits.ts'
 
 export const isSearching = signal(false)
 const t = texts.palette
@@ -31,8 +31,8 @@ function Search() {
   const wanted = text.trim().toLowerCase()
   const found = useResponse<SearchResult>('/search', { text: wanted.slice(0, 200) })
   const groups = [
-    { label: t.flags, hits: flagHits(wanted) },
-    { label: texts.screens.segments, hits: segmentHits(wanted, segments) },
+    { label: t.flags, hits: searchFlags(wanted) },
+    { label: texts.screens.segments, hits: searchSegments(wanted, segments) },
     { label: t.go, hits: screenHits(wanted) },
     { label: t.elsewhere, hits: wanted === '' ? [] : distantHits(found.body?.flags ?? []) },
     { label: texts.screens.user, hits: userHits(text) },
@@ -148,7 +148,7 @@ function Marked({ label, text }: { readonly label: string; readonly text: string
 
 function screenHits(wanted: string): readonly Hit[] {
   const names = Object.keys(paths) as (keyof typeof paths)[]
-  const iconOf = (name: keyof typeof paths): IconName => (name === 'flags' ? 'flag' : name === 'keys' ? 'key' : name)
-  const ofCore = names.map((name) => ({ icon: iconOf(name), label: texts.screens[name], path: paths[name] }))
+  const pickIcon = (name: keyof typeof paths): IconName => (name === 'flags' ? 'flag' : name === 'keys' ? 'key' : name)
+  const ofCore = names.map((name) => ({ icon: pickIcon(name), label: texts.screens[name], path: paths[name] }))
   return [...ofCore, ...features.screens].filter(({ label }) => label.toLowerCase().includes(wanted))
 }

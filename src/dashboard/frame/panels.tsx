@@ -6,7 +6,7 @@ import { type Lazy, type PanelProps, useFeatures } from '../page-feature.ts'
 export const loadedComponents = signal<ReadonlyMap<object, unknown>>(new Map())
 
 /** Returns the component of a screen, tab or panel, or undefined while it is loading. */
-export function componentOf<Props>(lazy: Lazy<Props>): ComponentType<Props> | undefined {
+export function resolveComponent<Props>(lazy: Lazy<Props>): ComponentType<Props> | undefined {
   return loadedComponents.value.get(lazy) as ComponentType<Props> | undefined
 }
 
@@ -16,7 +16,7 @@ export function Panels<Place extends keyof PanelProps>(props: { readonly place: 
   return (
     <>
       {panels.map((panel) => {
-        const Panel = componentOf(panel as Lazy)
+        const Panel = resolveComponent(panel as Lazy)
         return Panel && <Panel {...props} />
       })}
     </>

@@ -10,7 +10,7 @@ import type { FeatureScreen } from '../page-feature.ts'
 import { paths } from '../screens/paths.ts'
 import { isLoaded } from '../state/flags.ts'
 import { agreeing, mesh } from '../state/mesh.ts'
-import { flags, may } from '../state/scope.ts'
+import { flags, hasPermission } from '../state/scope.ts'
 import { texts } from '../texts.ts'
 import { AccountDetails, isMenuOpen, ThemeButton } from './header.tsx'
 import { features } from './lazy-screen.tsx'
@@ -92,7 +92,7 @@ function useHere(): string {
 type Entry = Omit<FeatureScreen, 'group' | 'load'> & { readonly name: string }
 
 /** Returns the entries of the core and of the features in a group. */
-function entriesOf(group: Group): readonly Entry[] {
+function listEntries(group: Group): readonly Entry[] {
   const ofFeatures = (next?: Place['name']) =>
     features.screens
       .filter((screen) => screen.group === group && screen.before === next)
@@ -107,11 +107,11 @@ function entriesOf(group: Group): readonly Entry[] {
 function Places({ here }: { readonly here: string }) {
   const isEmpty = isLoaded.value && flags.value.size === 0
   const isListed = ({ name, role, needsFlags, isShown }: Entry) =>
-    name === here || ((!role || may(role)) && !(needsFlags && isEmpty) && (isShown?.() ?? true))
+    name === here || ((!role || hasPermission(role)) && !(needsFlags && isEmpty) && (isShown?.() ?? true))
   return (Object.keys(groups) as Group[]).map((group) => (
     <>
-      {entriesOf(group).some(isListed) && <p class="group">{texts.groups[group]}</p>}
-      {entriesOf(group)
+      {listEntries(group).some(isListed) && <p class="group">{texts.groups[group]}</p>}
+      {listEntries(group)
         .filter(isListed)
         .map(({ name, icon, path, label, pendingCount }) => (
           <a

@@ -5,7 +5,7 @@ import { stopText } from '../../evaluation/model/stop.ts'
 import type { CompanyStatus } from '../../schemas/overview.ts'
 import type { Proposal } from '../api/types.ts'
 import { Button } from '../components/button.tsx'
-import { exactTime, now } from '../components/format.ts'
+import { formatExactTime, now } from '../components/format.ts'
 import { Card } from '../components/layout.tsx'
 import { EnvironmentBadge } from '../components/reason-dialog.tsx'
 import { ErrorMessage } from '../components/states.tsx'
@@ -37,7 +37,7 @@ export function CompanyStatusCards() {
   const stops = status.body?.stops.map((stop) => ({
     ...stop,
     path: flagPath(stop.key),
-    text: stopText({ ...stop, environment: 'default' }, exactTime(stop.at)),
+    text: stopText({ ...stop, environment: 'default' }, formatExactTime(stop.at)),
   }))
   const releases = status.body?.releases.map((one) => ({
     ...one,
@@ -48,17 +48,17 @@ export function CompanyStatusCards() {
     <div class="statusgrid">
       <Items heading={t.stops} items={stops} problem={status.problem} />
       <Items heading={t.releases} items={releases} problem={status.problem} />
-      <Items heading={t.proposals} items={pending?.map(itemOf)} problem={open.problem} />
+      <Items heading={t.proposals} items={pending?.map(toItem)} problem={open.problem} />
     </div>
   )
 }
 
 /** The node describes a step with its time in UTC. */
 function localizeTime(text: string): string {
-  return text.replace(/(\d{4}-\d\d-\d\d) ([\d:.]{5,12}) UTC/, (_, day, time) => exactTime(`${day}T${time}Z`))
+  return text.replace(/(\d{4}-\d\d-\d\d) ([\d:.]{5,12}) UTC/, (_, day, time) => formatExactTime(`${day}T${time}Z`))
 }
 
-function itemOf({ id, changes, environments, author, reason }: Proposal): Item {
+function toItem({ id, changes, environments, author, reason }: Proposal): Item {
   return {
     namespace: changes[0]?.namespace ?? namespace.peek(),
     key: abbreviateList(listChangedKeys(changes), 2),

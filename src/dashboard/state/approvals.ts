@@ -30,7 +30,7 @@ export function needsApproval(
 }
 
 /** Returns what changes of an environment require, as a tooltip. */
-export function approvalsOf(environment: string): string | undefined {
+export function describeRequiredApprovals(environment: string): string | undefined {
   const count = protections.value.get(environment)
   return count === undefined ? undefined : texts.proposals.required(count)
 }

@@ -1,6 +1,6 @@
 import { computed } from '@preact/signals'
 import { texts } from '../texts.ts'
-import { stored } from './stored.ts'
+import { createStoredSignal } from './stored.ts'
 
 /** The key and attributes of a user, as typed. */
 export interface AskedUser {
@@ -10,7 +10,7 @@ export interface AskedUser {
 }
 
 const usersMax = 10
-const held = stored('flags.users', '[]')
+const held = createStoredSignal('flags.users', '[]')
 
 /** The last users that this browser has looked up, newest first. */
 export const askedUsers = computed<readonly AskedUser[]>(() => {
@@ -28,12 +28,12 @@ export function rememberUser(user: AskedUser): void {
 }
 
 /** Returns the user with the attributes last entered for them, because a link only carries the key. */
-export function userOf(key: string): AskedUser {
+export function recallUser(key: string): AskedUser {
   return askedUsers.peek().find((one) => one.key === key) ?? { key, attributes: '' }
 }
 
 /** Parses the attributes. Throws a user-facing error if a line is not a name-value pair. */
-export function attributesOf({ attributes }: AskedUser): Readonly<Record<string, string>> {
+export function parseAttributes({ attributes }: AskedUser): Readonly<Record<string, string>> {
   const lines = attributes.split('\n').filter((line) => line.trim() !== '')
   const pairs = lines.map((line) => {
     const at = line.indexOf('=')

@@ -1,11 +1,11 @@
 import { signal } from '@preact/signals'
 import { isHidden, onVisibility } from '../../base/hidden-tab.ts'
-import { apiKey, ask, isLockedOut, nodeUrl, noteLoad, Problem, responses } from '../api/client.ts'
+import { apiKey, callApi, isLockedOut, isReachable, nodeUrl, noteLoad, Problem } from '../api/client.ts'
 import { readStream } from '../api/stream.ts'
 import type { Self } from '../api/types.ts'
 import { type FlagsEvent, forgetFlags, onFlags } from './flags.ts'
 import { mesh, refreshMesh } from './mesh.ts'
-import { hasRoleHere, namespace, self } from './scope.ts'
+import { hasNamespaceRole, namespace, self } from './scope.ts'
 
 /** Time at which the connection was lost. Undefined while the node responds. */
 export const lostSince = signal<Date | undefined>(undefined)
@@ -92,7 +92,7 @@ function shown(signal: AbortSignal): Promise<void> {
 async function moveOn(): Promise<void> {
   const alive = (mesh.peek()?.members ?? []).filter(({ state }) => state === 'alive').map(({ url }) => url)
   for (const url of ['', ...alive]) {
-    if (url === nodeUrl.peek() || !(await responses(url))) continue
+    if (url === nodeUrl.peek() || !(await isReachable(url))) continue
     nodeUrl.value = url
     return
   }
@@ -100,13 +100,15 @@ async function moveOn(): Promise<void> {
 
 async function identify(signal: AbortSignal): Promise<void> {
   const inTime = AbortSignal.any([signal, AbortSignal.timeout(responseMsMax)])
-  const { body: found } = await ask<Self>('/whoami', { signal: inTime })
+  const { body: found } = await callApi<Self>('/whoami', { signal: inTime })
   isLockedOut.value = found.role === 'evaluate'
   const isNewKey = self.peek() === undefined
   self.value = found
   // A key with restricted namespaces starts in one of them. Later, only the user selects another one.
   const isGuest =
-    namespace.peek() === 'default' && !hasRoleHere(found.role) && !globalThis.location?.search.includes('namespace=')
+    namespace.peek() === 'default' &&
+    !hasNamespaceRole(found.role) &&
+    !globalThis.location?.search.includes('namespace=')
   if (isNewKey && found.namespaces.length > 0 && (isGuest || !found.namespaces.includes(namespace.peek())))
     namespace.value = found.namespaces[0] as string
 }

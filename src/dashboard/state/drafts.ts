@@ -9,11 +9,11 @@ import { isObject } from '../../base/is-object.ts'
 import { rolledOut, servedIn } from '../../evaluation/model/served.ts'
 import { sameJson } from '../../evaluation/model/values/same-json.ts'
 import { joinPath } from '../../evaluation/model/values/well-formed.ts'
-import { ask, get, type Issue, Problem, pathOf, retryMsOf } from '../api/client.ts'
+import { buildApiPath, callApi, get, getRetryDelayMs, type Issue, Problem } from '../api/client.ts'
 import type { EvaluationContext, Flag, Warning } from '../api/types.ts'
-import { issuesIn } from '../changes/issue-words.ts'
+import { parseIssues } from '../changes/issue-words.ts'
 import { environment, flags, namespace } from './scope.ts'
-import { isMine, patchFlag, takeWritten, write } from './writes.ts'
+import { isMine, patchFlag, storeWrittenFlag, write } from './writes.ts'
 
 /** The edited version of a flag, and the version at the start of the edit. */
 export interface Draft {
@@ -32,7 +32,7 @@ export const openKey = signal<string | undefined>(undefined)
 export const draft = computed(() => drafts.value.get(`${namespace.value}|${openKey.value}`))
 
 /** Returns the draft of a flag if it affects the environment. */
-export function draftIn({ namespace, key }: Pick<Flag, 'namespace' | 'key'>, environment: string): Draft | undefined {
+export function findDraft({ namespace, key }: Pick<Flag, 'namespace' | 'key'>, environment: string): Draft | undefined {
   const held = drafts.value.get(`${namespace}|${key}`)
   return held && findAffectedEnvironments(held.base, held.mine, [environment]).length > 0 ? held : undefined
 }
@@ -50,7 +50,7 @@ export function setDraft(next: Draft): void {
 }
 
 /** Replaces the draft of the open flag. */
-export function revise(mine: Flag): void {
+export function updateDraft(mine: Flag): void {
   const base = draft.peek()?.base ?? flags.peek().get(mine.key)
   if (base) setDraft({ base, mine })
 }
@@ -70,7 +70,10 @@ export function setPart(name: string, value: unknown): void {
 }
 
 /** Returns whether an edited flag is on, and its percentage if it has one. JSON from users can have any structure. */
-export function stateIn(flag: Flag, environment: string): { readonly enabled: boolean; readonly share?: number } {
+export function readDraftState(
+  flag: Flag,
+  environment: string,
+): { readonly enabled: boolean; readonly share?: number } {
   try {
     const served = servedIn(flag, environment, clusterNow())
     return { enabled: served.enabled, share: rolledOut(flag, served) }
@@ -93,13 +96,13 @@ export function switchDraft({ base, mine }: Draft, enabled: boolean): void {
 
 /** Ignores differences such as an environment without settings. */
 function reviseIfChanged(base: Flag, next: Flag): void {
-  revise(diffParts(base, next).length > 0 ? next : base)
+  updateDraft(diffParts(base, next).length > 0 ? next : base)
 }
 
 /** Sets metadata of the flag, such as `owner`. Undefined removes it. */
-export function setAbout(path: string, value: unknown): void {
+export function setMetadata(path: string, value: unknown): void {
   const flag = shown.peek()
-  if (flag) revise(withPart(flag, path, value))
+  if (flag) updateDraft(withPart(flag, path, value))
 }
 
 /**
@@ -133,7 +136,7 @@ export async function saveDraft({ base, mine }: Draft, reason: string): Promise<
   // The user can save before the verdict on the last edit arrives.
   const reviewed = verdict.peek()?.warnings
   const patch = createMergePatch(base, mine) as object
-  const dependents = renamedIn({ base, mine })
+  const dependents = listRenamedDependents({ base, mine })
   if (dependents.length > 0) {
     const all = [{ before: base, after: mine }, ...dependents]
     const patches = listPatches({ base, mine })
@@ -144,8 +147,8 @@ export async function saveDraft({ base, mine }: Draft, reason: string): Promise<
       .at(-1)
     const headers = { 'if-match': `"${version}"` }
     await write(base.key, '/flags', { method: 'PATCH', body: patches, headers, query, onProposed, reviewed })
-    const written = await get<Flag>(pathOf('flags', base.key), { namespace: base.namespace })
-    takeWritten(written)
+    const written = await get<Flag>(buildApiPath('flags', base.key), { namespace: base.namespace })
+    storeWrittenFlag(written)
     removeSaved(mine, written)
     return
   }
@@ -155,12 +158,15 @@ export async function saveDraft({ base, mine }: Draft, reason: string): Promise<
 
 /** Returns the merge patch of each flag that saving the draft changes. */
 export function listPatches({ base, mine }: Draft): Readonly<Record<string, object>> {
-  const all = [{ before: base, after: mine }, ...renamedIn({ base, mine })]
+  const all = [{ before: base, after: mine }, ...listRenamedDependents({ base, mine })]
   return Object.fromEntries(all.map(({ before, after }) => [before.key, createMergePatch(before, after) as object]))
 }
 
 /** Returns the flags that require a variation which the draft renames, before and after the new name. */
-export function renamedIn({ base, mine }: Draft): readonly { readonly before: Flag; readonly after: Flag }[] {
+export function listRenamedDependents({
+  base,
+  mine,
+}: Draft): readonly { readonly before: Flag; readonly after: Flag }[] {
   // JSON from users can have any structure. An outdated draft is merged first.
   const isCurrent = flags.value.get(base.key)?.version === base.version
   const names = isCurrent && isObject(mine.variations) ? findRenamedVariations(base, mine) : new Map<string, string>()
@@ -172,7 +178,7 @@ export function renamedIn({ base, mine }: Draft): readonly { readonly before: Fl
 }
 
 /** The result of validating a draft on the node. */
-export interface Verdict {
+export interface DraftValidation {
   readonly draft: Draft
   readonly contexts: readonly EvaluationContext[]
   readonly problem?: Problem
@@ -184,7 +190,7 @@ export interface Verdict {
 }
 
 /** Response of `POST /whatif`. */
-interface WhatIfResponse extends Partial<Pick<Verdict, 'warnings'>>, Pick<Verdict, 'results'> {
+interface WhatIfResponse extends Partial<Pick<DraftValidation, 'warnings'>>, Pick<DraftValidation, 'results'> {
   readonly fault?: string
 }
 
@@ -195,7 +201,7 @@ export interface WhatIf {
   readonly changes: boolean
 }
 
-export const verdict = signal<Verdict | undefined>(undefined)
+export const verdict = signal<DraftValidation | undefined>(undefined)
 /** Contexts for the preview of affected users. */
 export const subjects = signal<readonly EvaluationContext[]>([])
 
@@ -227,7 +233,7 @@ async function judge(
   const { base, mine } = draft
   const body = { key: base.key, patch: createMergePatch(base, mine), contexts }
   try {
-    const { body: response } = await ask<WhatIfResponse>('/whatif', {
+    const { body: response } = await callApi<WhatIfResponse>('/whatif', {
       method: 'POST',
       query,
       body,
@@ -235,13 +241,13 @@ async function judge(
       warnings: 'caller',
     })
     const { fault = '', warnings = [], results } = response
-    const renamed = new Set(renamedIn(draft).map(({ before }) => joinPath('flags', before.key)))
+    const renamed = new Set(listRenamedDependents(draft).map(({ before }) => joinPath('flags', before.key)))
     const left = warnings.filter(({ dependent = '' }) => !renamed.has(dependent))
-    verdict.value = { draft, contexts, faults: issuesIn(fault), warnings: left, results }
+    verdict.value = { draft, contexts, faults: parseIssues(fault), warnings: left, results }
   } catch (error) {
     if (error instanceof Problem)
       verdict.value = { draft, contexts, problem: error, faults: [], warnings: [], results: [] }
-    const waitMs = retryMsOf(error)
+    const waitMs = getRetryDelayMs(error)
     if (waitMs !== undefined && !signal.aborted) timer = setTimeout(() => void judge(draft, query, contexts), waitMs)
   }
 }

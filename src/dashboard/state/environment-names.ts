@@ -10,7 +10,7 @@ export interface EnvironmentUse {
  * Returns the environments that no service uses. Manual tests end up in `default`, so it needs 1% of all evaluations to
  * count as used. Before the first evaluation, it counts as unused if the team has created environments.
  */
-export function unusedEnvironments(all: readonly EnvironmentUse[]): readonly string[] {
+export function findUnusedEnvironments(all: readonly EnvironmentUse[]): readonly string[] {
   const total = all.reduce((sum, { evaluations }) => sum + evaluations, 0)
   if (total === 0) return all.some(({ startsOff }) => startsOff) ? ['default'] : []
   return all
@@ -22,7 +22,7 @@ export function unusedEnvironments(all: readonly EnvironmentUse[]): readonly str
  * Picks a new tab's environment: the last one chosen, or else the first that services use. It only picks production if
  * they use nothing else.
  */
-export function startEnvironment(known: readonly string[], last: string, unused: readonly string[] = []): string {
+export function pickInitialEnvironment(known: readonly string[], last: string, unused: readonly string[] = []): string {
   if (known.includes(last) && !isProduction(last)) return last
   const used = known.filter((name) => !unused.includes(name))
   const candidates = used.length > 0 ? used : known

@@ -1,6 +1,6 @@
 import { type Signal, signal } from '@preact/signals'
 import type { Flag } from '../api/types.ts'
-import { wordsOf } from '../frame/palette-hits.ts'
+import { buildSearchText } from '../frame/palette-hits.ts'
 import { flags } from './scope.ts'
 
 /** The filters of a list of flags, which stay when the user opens another screen. '' matches everything. */
@@ -11,12 +11,12 @@ export function createFlagFilter(): FlagFilter {
 }
 
 /** Returns whether the flag matches. The text can be a part of the key or of the description, or a prefix and `*`. */
-export function fits(filter: FlagFilter, flag: Flag): boolean {
+export function matchesFilter(filter: FlagFilter, flag: Flag): boolean {
   const text = filter.text.value.trim().toLowerCase()
   const key = flag.key.toLowerCase()
   const hasText = text.endsWith('*')
     ? key.startsWith(text.slice(0, -1))
-    : key.includes(text) || wordsOf(flag).toLowerCase().includes(text)
+    : key.includes(text) || buildSearchText(flag).toLowerCase().includes(text)
   if (!hasText || (filter.tag.value !== '' && !flag.tags?.includes(filter.tag.value))) return false
   return filter.owner.value === '' || flag.owner === filter.owner.value
 }
@@ -31,7 +31,7 @@ export function clear(filter: Readonly<Record<string, Signal<string>>>): void {
 }
 
 /** Returns all values of a property, as options of a filter. */
-export function valuesOf(read: (flag: Flag) => readonly (string | undefined)[]): string[] {
+export function listFilterOptions(read: (flag: Flag) => readonly (string | undefined)[]): string[] {
   const values = new Set([...flags.value.values()].flatMap(read))
   values.delete(undefined)
   return ([...values] as string[]).sort()

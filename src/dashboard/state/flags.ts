@@ -3,7 +3,7 @@ import { isOlder } from '../../evaluation/model/version-order.ts'
 import { clusterClock, get } from '../api/client.ts'
 import type { Flag } from '../api/types.ts'
 import { loadDeclared } from './declared.ts'
-import { type EnvironmentUse, unusedEnvironments } from './environment-names.ts'
+import { type EnvironmentUse, findUnusedEnvironments } from './environment-names.ts'
 import { flags, isDefaultNeeded, namespace, unused } from './scope.ts'
 
 /** True after the whole list was loaded. */
@@ -27,7 +27,7 @@ export async function onFlags({ flags: sent, removed, ahead = '' }: FlagsEvent, 
   for (const { version } of sent) clusterClock.peek().onVersion(version)
   if (removed) {
     const changed = sent.filter(({ key, version }) => flags.peek().has(key) || !isOlder(version, ahead))
-    return take(changed, removed.flags)
+    return storeFlags(changed, removed.flags)
   }
   const declaring = loadDeclared()
   const [names] = isLoaded.peek() ? [unused.peek()] : await Promise.all([loadUnused(), declaring])
@@ -50,7 +50,7 @@ function loadUnused(): Promise<readonly string[]> {
         isDefaultNeeded.value = environments.some(({ name, startsOff, evaluations }) =>
           name === 'default' ? evaluations > 0 : !startsOff,
         )
-        resolve(unusedEnvironments(environments))
+        resolve(findUnusedEnvironments(environments))
       },
       () => resolve([]),
     )
@@ -60,7 +60,7 @@ function loadUnused(): Promise<readonly string[]> {
 /**
  * Stores the current versions of flags and removes deleted ones. Ignores responses that a later write has superseded.
  */
-export function take(changed: readonly Flag[], gone: readonly string[] = []): void {
+export function storeFlags(changed: readonly Flag[], gone: readonly string[] = []): void {
   const next = new Map(flags.peek())
   for (const key of gone) next.delete(key)
   for (const flag of changed) if (!isOlder(flag.version, next.get(flag.key)?.version ?? '')) next.set(flag.key, flag)

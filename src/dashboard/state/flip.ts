@@ -4,12 +4,12 @@ import { withPart } from '../../authoring/edits/merge-edits.ts'
 import { toPartPath } from '../../authoring/edits/parts.ts'
 import { clusterNow } from '../../base/cluster-clock.ts'
 import { patchIn, settingsIn } from '../../evaluation/model/effective-settings.ts'
-import { pathOf } from '../api/client.ts'
+import { buildApiPath } from '../api/client.ts'
 import type { Flag, Serve } from '../api/types.ts'
-import { exactTime } from '../components/format.ts'
+import { formatExactTime } from '../components/format.ts'
 import { texts } from '../texts.ts'
 import { environments } from './scope.ts'
-import { show, showProblem } from './toast.ts'
+import { showProblem, showToast } from './toast.ts'
 import { showWritten } from './undo.ts'
 import { lastWrite, patchFlag, write } from './writes.ts'
 
@@ -17,14 +17,14 @@ import { lastWrite, patchFlag, write } from './writes.ts'
  * Returns the environments in which turning the flag on or off has an effect. Those without a switch of their own use
  * that of `default`.
  */
-export function environmentsSwitched(flag: Flag, environment: string, enabled: boolean): readonly string[] {
+export function findSwitchEnvironments(flag: Flag, environment: string, enabled: boolean): readonly string[] {
   const switched = withPart(flag, toPartPath(environment, 'enabled'), enabled)
   const after = withPart(switched, toPartPath(environment, 'switchSchedule'), undefined)
   return findAffectedEnvironments(flag, after, environments.peek())
 }
 
 /** Returns the environments that a change to the default rule affects. */
-export function environmentsServed(flag: Flag, environment: string, fallthrough: Serve): readonly string[] {
+export function findFallthroughEnvironments(flag: Flag, environment: string, fallthrough: Serve): readonly string[] {
   return findAffectedEnvironments(
     flag,
     withPart(flag, toPartPath(environment, 'fallthrough'), fallthrough),
@@ -52,17 +52,17 @@ export async function flip(
   const name = `${flag.key}|${environment}`
   flipping.value = new Map(flipping.peek()).set(name, enabled)
   // The switch has already moved, which would look like success if the request is stuck.
-  const notice = setInterval(show, noticeIntervalMs, { text: texts.switchOff.unconfirmed(flag.key) })
+  const notice = setInterval(showToast, noticeIntervalMs, { text: texts.switchOff.unconfirmed(flag.key) })
   try {
     await patchFlag(flag.key, patchIn(environment, { enabled }), { query: { reason, hold: hold ? 'true' : undefined } })
     const text = enabled ? texts.switchOff.switchedOn : texts.switchOff.switchedOff
-    const names = environmentsSwitched(flag, environment, enabled)
+    const names = findSwitchEnvironments(flag, environment, enabled)
     const travel = lastWrite.peek()
     if (travel) lastWrite.value = { ...travel, switched: { environment, enabled } }
     const version = travel?.version
     const isExplained = reason !== undefined || version === undefined
     const next = settingsIn(flag, environment).switchSchedule.find(({ at }) => Date.parse(at) > clusterNow())
-    const ended = next ? texts.switchOff.scheduleEnded(exactTime(next.at)) : ''
+    const ended = next ? texts.switchOff.scheduleEnded(formatExactTime(next.at)) : ''
     showWritten(text(flag.key, names.length > 0 ? names : [environment]) + ended, {
       ...(!isExplained && { explain: (given) => void explain(flag, version, given) }),
       ...(hold && { undo: undefined }),
@@ -79,10 +79,10 @@ export async function flip(
 
 /** Adds a reason to a change that was made with one click. */
 async function explain({ key, namespace }: Flag, version: string, reason: string): Promise<void> {
-  const path = `${pathOf('flags', key)}/history/${encodeURIComponent(version)}/reason`
+  const path = `${buildApiPath('flags', key)}/history/${encodeURIComponent(version)}/reason`
   try {
     await write(key, path, { method: 'POST', query: { namespace }, body: { reason } })
-    show({ text: texts.entry.reasonAdded })
+    showToast({ text: texts.entry.reasonAdded })
   } catch (error) {
     showProblem(error)
   }

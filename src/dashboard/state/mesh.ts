@@ -16,9 +16,9 @@ const travelMs = 1_000
 const soonMs = 150
 
 /** A node's status as seen by the connected node. */
-export type Standing = 'agrees' | 'waits' | 'suspect' | 'dead'
+export type MemberStatus = 'agrees' | 'waits' | 'suspect' | 'dead'
 
-export function standingOf({ state, behindMs }: Member): Standing {
+export function getMemberStatus({ state, behindMs }: Member): MemberStatus {
   if (state === 'dead' || state === 'left') return 'dead'
   if (state === 'suspect') return 'suspect'
   return behindMs !== null && behindMs < travelMs ? 'agrees' : 'waits'
@@ -41,7 +41,7 @@ function byName(a: Member, b: Member): number {
   return a.name.localeCompare(b.name, 'en', { numeric: true }) || (a.id < b.id ? -1 : 1)
 }
 
-export const agreeing = computed(() => members.value.filter((member) => standingOf(member) === 'agrees').length)
+export const agreeing = computed(() => members.value.filter((member) => getMemberStatus(member) === 'agrees').length)
 
 /** Local time at which the connected node lost all other nodes. */
 export const cutOffSince = signal<Date | undefined>(undefined)
@@ -80,11 +80,13 @@ async function look(): Promise<void> {
 function take(seen: MeshView): void {
   mesh.value = seen
   if (nodeUrl.peek() === '') home.value = seen.self
-  cutOffSince.value = seen.isolated ? (cutOffSince.peek() ?? new Date(clusterNow() - quietMsOf(seen))) : undefined
+  cutOffSince.value = seen.isolated
+    ? (cutOffSince.peek() ?? new Date(clusterNow() - measureIsolationMs(seen)))
+    : undefined
 }
 
 /** Returns the milliseconds since the last other node failed. */
-function quietMsOf({ members, self }: MeshView): number {
+function measureIsolationMs({ members, self }: MeshView): number {
   const ages = members.filter(({ id }) => id !== self.id).map(({ lastSeenMs, stateMs }) => lastSeenMs ?? stateMs ?? 0)
   return ages.length > 0 ? Math.min(...ages) : 0
 }

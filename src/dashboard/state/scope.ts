@@ -4,20 +4,20 @@ import { includesAll, uniteNames } from '../../base/confinement.ts'
 import { isProduction } from '../../base/production.ts'
 import { type Role, roles } from '../../base/roles.ts'
 import type { Flag, Self } from '../api/types.ts'
-import { startEnvironment } from './environment-names.ts'
-import { stored } from './stored.ts'
+import { pickInitialEnvironment } from './environment-names.ts'
+import { createStoredSignal } from './stored.ts'
 
 export { isProduction }
 
 /** The identity of the page's key. Undefined before the first response. */
 export const self = signal<Self | undefined>(undefined)
 
-export const namespace = stored('flags.namespace', 'default')
+export const namespace = createStoredSignal('flags.namespace', 'default')
 
 /** '' until the first flags are loaded. */
 const chosenEnvironment = signal('')
 /** The last choice of any tab. */
-const lastEnvironment = stored('flags.environment', '')
+const lastEnvironment = createStoredSignal('flags.environment', '')
 
 /** Selects the namespace and the environment of the URL, so that a shared link opens the same view. */
 export function openLinkedScope(): void {
@@ -74,12 +74,12 @@ export const environment = computed(() => {
 function suggestEnvironment(last = ''): string {
   const known = environments.value
   // Starting elsewhere only guards against accidental edits.
-  const production = self.value && !hasRoleHere('write') && known.find(isProduction)
+  const production = self.value && !hasNamespaceRole('write') && known.find(isProduction)
   if (production) return production
   const real = known.filter((name) => declared.value.includes(name) || (name === last && name !== 'default'))
   return declared.value.length > 0 && real.length > 0
-    ? startEnvironment(real, last)
-    : startEnvironment(known, last, unused.peek())
+    ? pickInitialEnvironment(real, last)
+    : pickInitialEnvironment(known, last, unused.peek())
 }
 
 /** False until the first flags are loaded. */
@@ -104,7 +104,7 @@ function grantsHere(role: Role): readonly Confinement[] {
 }
 
 /** Returns whether the user has this role, or a higher one, anywhere in the selected namespace. */
-export function hasRoleHere(role: Role): boolean {
+export function hasNamespaceRole(role: Role): boolean {
   return grantsHere(role).length > 0
 }
 
@@ -112,9 +112,11 @@ export function seesAllEnvironments(): boolean {
   return grantsHere('read').some(({ environments }) => !environments)
 }
 
-/** Like `hasRoleHere`, but writes also need the environment, because another grant may only let the user read it. */
-export function may(role: Role, name = environment.value): boolean {
-  if (role !== 'write' || !self.value?.grants) return hasRoleHere(role)
+/**
+ * Like `hasNamespaceRole`, but writes also need the environment, because another grant may only let the user read it.
+ */
+export function hasPermission(role: Role, name = environment.value): boolean {
+  if (role !== 'write' || !self.value?.grants) return hasNamespaceRole(role)
   return grantsHere(role).some((grant) => includesAll(grant.environments, [name]))
 }
 

@@ -1,9 +1,9 @@
 import { signal } from '@preact/signals'
-import { type AskOptions, apiKey, ask, isLockedOut, type NodeResponse, Problem } from '../api/client.ts'
+import { type AskOptions, apiKey, callApi, isLockedOut, type NodeResponse, Problem } from '../api/client.ts'
 import { root } from '../root.ts'
 import { retryMsMin, timeoutMs, useKey } from './connection.ts'
 import { openLinkedScope } from './scope.ts'
-import { stored } from './stored.ts'
+import { createStoredSignal } from './stored.ts'
 
 interface Provider {
   /** Host of the identity provider, or null if people need an API key. */
@@ -36,7 +36,7 @@ export const isSignedIn = signal(false)
 
 const pendingName = 'flags.signIn'
 /** `yes` after a sign-in and `key` after a login, so that a reload returns without a click. Contains no secret. */
-const remembered = stored('flags.signedIn', '')
+const remembered = createStoredSignal('flags.signedIn', '')
 /** In the URL of the page: another node sent the browser here to sign in. */
 const wanted = 'signIn'
 
@@ -47,7 +47,7 @@ export async function logIn(secret: string): Promise<void> {
   // Before the request, because the user may reload the page between the cookie and the next line.
   remembered.value = 'key'
   try {
-    await ask('/login', { method: 'POST', credentials: 'same-origin', warnings: 'toast' })
+    await callApi('/login', { method: 'POST', credentials: 'same-origin', warnings: 'toast' })
   } catch {
     // The key has no access, or the page is connected to another host. The login then lasts until a reload.
     // The user can already have logged in with another key.
@@ -75,7 +75,7 @@ async function askPatiently<T>(path: string, options?: AskOptions): Promise<Node
   let untilMs: number | undefined
   while (true) {
     try {
-      return await ask<T>(path, options)
+      return await callApi<T>(path, options)
     } catch (error) {
       // From the first failure, because a request can also fail after a long wait.
       untilMs ??= performance.now() + timeoutMs
@@ -96,7 +96,7 @@ export async function signIn(prompt?: 'none' | 'login'): Promise<void> {
   const digest = await crypto.subtle.digest('SHA-256', new TextEncoder().encode(secret))
   const body = { hash: toBase64Url(new Uint8Array(digest)), prompt }
   try {
-    const response = await ask<{ url: string }>('/sign-in/begin', { method: 'POST', body, warnings: 'none' })
+    const response = await callApi<{ url: string }>('/sign-in/begin', { method: 'POST', body, warnings: 'none' })
     const back = location.pathname + withoutSignIn(location.search)
     sessionStorage.setItem(pendingName, JSON.stringify({ secret, back } satisfies Pending))
     location.assign(response.body.url)
@@ -134,7 +134,7 @@ async function finish(response: string, secret: string): Promise<void> {
   try {
     // Before the request, because the provider accepts the code only once.
     remembered.value = 'yes'
-    const { body } = await ask<Session>('/sign-in/finish', {
+    const { body } = await callApi<Session>('/sign-in/finish', {
       method: 'POST',
       body: { response, secret },
       warnings: 'none',
@@ -160,7 +160,7 @@ function keep({ token, renewal, expiresInSeconds }: Session): void {
 
 async function renew(renewal: string): Promise<void> {
   try {
-    const { body } = await ask<Session>('/sign-in/renew', { method: 'POST', body: { renewal }, warnings: 'none' })
+    const { body } = await callApi<Session>('/sign-in/renew', { method: 'POST', body: { renewal }, warnings: 'none' })
     keep(body)
     // The session had expired, for example while the computer slept.
     if (isLockedOut.peek()) void useKey(body.token)
@@ -175,7 +175,7 @@ async function renew(renewal: string): Promise<void> {
 export function signOut(): void {
   clearTimeout(renewing)
   const options = { method: 'DELETE', credentials: 'same-origin', keepalive: true, warnings: 'toast' } as const
-  if (remembered.peek() === 'key') void ask('/login', options).catch(() => {})
+  if (remembered.peek() === 'key') void callApi('/login', options).catch(() => {})
   remembered.value = ''
   isSignedIn.value = false
   isLockedOut.value = true

@@ -1,7 +1,7 @@
-import { stored } from './stored.ts'
+import { createStoredSignal } from './stored.ts'
 
 /** `no` disables single-letter shortcuts. */
-export const areLettersOn = stored('flags.letters', 'yes')
+export const areLettersOn = createStoredSignal('flags.letters', 'yes')
 
 /** Global shortcuts, active while no field has the focus. */
 export type Shortcuts = Readonly<Record<string, () => void>>
@@ -50,7 +50,7 @@ function onKey(event: KeyboardEvent): void {
   const isControl = event.ctrlKey || event.metaKey
   const inField = event.target instanceof Element && event.target.closest(fields) !== null
   if (event.defaultPrevented || event.altKey || (!isControl && (inField || areLettersOn.peek() !== 'yes'))) return
-  const key = isControl ? `Control ${keyOf(event)}` : keyOf(event)
+  const key = isControl ? `Control ${normalizeKey(event)}` : normalizeKey(event)
   const pair = event.timeStamp - beforeMs < pairMs ? `${before} ${key}` : key
   const all = [...active]
   const action =
@@ -62,7 +62,7 @@ function onKey(event: KeyboardEvent): void {
 }
 
 /** Returns the key regardless of Caps Lock. With a non-Latin keyboard layout, letters are those of the same key. */
-function keyOf({ key, code, shiftKey }: KeyboardEvent): string {
+function normalizeKey({ key, code, shiftKey }: KeyboardEvent): string {
   const latin = /^[^ -~]$/.test(key) && code.startsWith('Key') ? code.slice('Key'.length) : key
   return latin.length > 1 ? latin : shiftKey ? latin.toUpperCase() : latin.toLowerCase()
 }

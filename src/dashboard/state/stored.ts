@@ -1,7 +1,7 @@
 import { effect, type Signal, signal } from '@preact/signals'
 
 /** Returns a signal that persists in browser storage, if available. Not for secrets. */
-export function stored(name: string, initial: string): Signal<string> {
+export function createStoredSignal(name: string, initial: string): Signal<string> {
   const held = signal(initial)
   try {
     held.value = localStorage.getItem(name) ?? initial

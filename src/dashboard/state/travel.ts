@@ -1,9 +1,9 @@
 import type { Member, MeshView } from '../api/types.ts'
 import { texts } from '../texts.ts'
-import { members, mesh, standingOf } from './mesh.ts'
+import { getMemberStatus, members, mesh } from './mesh.ts'
 
 /** How a write from this tab has spread through the mesh. */
-export interface Travel {
+export interface Propagation {
   readonly key: string
   readonly namespace: string
   /** Identifies the write, to undo it. */
@@ -19,7 +19,7 @@ export interface Travel {
 }
 
 /** Returns the milliseconds until a node had the write on disk, or undefined if it is not confirmed. */
-export function timeOf({ tookMs }: Travel, { id, address }: Member): number | undefined {
+export function findArrivalMs({ tookMs }: Propagation, { id, address }: Member): number | undefined {
   return tookMs[address] ?? (id === mesh.value?.self.id ? tookMs.here : undefined)
 }
 
@@ -27,17 +27,18 @@ export function timeOf({ tookMs }: Travel, { id, address }: Member): number | un
  * Behind a load balancer, any node may have described the cluster, even one that lacks the write. Late arrivals are
  * therefore only certain once all live nodes have the same root, which includes only data on disk.
  */
-function countSaved(travel: Travel): number {
+function countSaved(travel: Propagation): number {
   const seen = mesh.value
-  const live = members.value.filter((member) => standingOf(member) !== 'dead')
+  const live = members.value.filter((member) => getMemberStatus(member) !== 'dead')
   const areInSync = seen !== travel.seen && live.every(({ root }) => root === seen?.ruleset.root)
   return Math.max(Object.keys(travel.tookMs).length, areInSync ? live.length : 0)
 }
 
 /** Describes how many nodes have saved the last write, and which nodes are down. */
-export function arrivalText(travel: Travel): string {
+export function arrivalText(travel: Propagation): string {
   const saved = countSaved(travel)
-  const isMissing = (member: Member) => standingOf(member) === 'dead' && timeOf(travel, member) === undefined
+  const isMissing = (member: Member) =>
+    getMemberStatus(member) === 'dead' && findArrivalMs(travel, member) === undefined
   const down = members.value.filter(isMissing).map(({ name }) => name)
   if (down.length > 0) {
     const of = Math.max(travel.of, members.value.length)

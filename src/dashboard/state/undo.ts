@@ -1,7 +1,7 @@
-import { ask, type Issue, Problem } from '../api/client.ts'
+import { callApi, type Issue, Problem } from '../api/client.ts'
 import { taskTexts } from '../texts/tasks.ts'
 import { namespace } from './scope.ts'
-import { show, showProblem, type Toast } from './toast.ts'
+import { showProblem, showToast, type Toast } from './toast.ts'
 import { lastWrite, write } from './writes.ts'
 
 /** A write to undo: all of its changes, or that of one flag or segment. */
@@ -18,18 +18,18 @@ export interface UndoRequest {
 export function showWritten(text: string, more: Pick<Toast, 'explain' | 'undo'> = {}): void {
   const travel = lastWrite.peek()
   const undo = travel && (() => void undoUnlessDeleting(travel.version).catch(showProblem))
-  show({ text, travel, undo, ...more })
+  showToast({ text, travel, undo, ...more })
 }
 
 /** Asks first if the write has created something, as an import or a restore does. */
 async function undoUnlessDeleting(version: string): Promise<void> {
   const options = { method: 'POST', body: { version, dryRun: true }, warnings: 'caller' } as const
-  const planned = await ask<{ readonly deleted: number }>('/undo', options).catch((error) => {
+  const planned = await callApi<{ readonly deleted: number }>('/undo', options).catch((error) => {
     // The undo itself explains a rejection.
     if (!(error instanceof Problem && error.status < 500)) throw error
   })
   if (!planned?.body.deleted) return undoWrite({ version })
-  show({ text: taskTexts.undo.deletes(planned.body.deleted), undo: () => void undoWrite({ version }) })
+  showToast({ text: taskTexts.undo.deletes(planned.body.deleted), undo: () => void undoWrite({ version }) })
 }
 
 /** Undoes a write, in all namespaces that it changed, or the change of one flag or segment. */
@@ -47,7 +47,7 @@ export async function undoWrite(
     showWritten(kept > 0 ? `${done}. ${taskTexts.undo.kept(kept)}` : done)
   } catch (error) {
     const isChanged = error instanceof Problem && error.status === 412
-    if (isChanged) show({ text: taskTexts.undo.changedSince(body.key), isBad: true })
+    if (isChanged) showToast({ text: taskTexts.undo.changedSince(body.key), isBad: true })
     else showProblem(error)
   }
 }

@@ -23,12 +23,12 @@ globalThis.addEventListener?.('popstate', () => {
 export function useNavigation(): void {
   const features = useFeatures()
   const { path } = useLocation()
-  const screen = screenOf(path)
+  const screen = identifyScreen(path)
   const shown = useRef<string | undefined>(undefined)
   const main = document.getElementById('content')
   // The page still shows the previous screen.
   if (main && shown.current !== undefined && shown.current !== screen) positions.set(shown.current, main.scrollTop)
-  document.title = titleOf(path, environment.value, features)
+  document.title = buildTitle(path, environment.value, features)
   useEffect(() => {
     const left = shown.current
     shown.current = screen
@@ -37,14 +37,14 @@ export function useNavigation(): void {
     if (!main || left === undefined || left === screen) return
     main.scrollTop = link === undefined ? 0 : (positions.get(screen) ?? 0)
     // Long lists render the rows at this position in the next frame.
-    requestAnimationFrame(() => requestAnimationFrame(() => focusIn(main, link)))
+    requestAnimationFrame(() => requestAnimationFrame(() => restoreFocus(main, link)))
   }, [screen])
 }
 
 /** Focuses the link to the screen `left`, or the heading. Leaves the focus in dialogs. */
-function focusIn(main: HTMLElement, left: string | undefined): void {
+function restoreFocus(main: HTMLElement, left: string | undefined): void {
   if (document.querySelector('dialog[open]')) return
-  const link = [...main.querySelectorAll('a')].find(({ pathname }) => screenOf(pathname) === left)
+  const link = [...main.querySelectorAll('a')].find(({ pathname }) => identifyScreen(pathname) === left)
   const target = link ?? main.querySelector('h1') ?? main
   if (!link) target.tabIndex = -1
   target.focus({ preventScroll: true })
@@ -59,18 +59,18 @@ export function useMoveOn(): (to: string) => void {
 }
 
 /** Returns the decoded parts of a path below `/ui/`: the screen, the key and the tab. */
-function partsOf(path: string): readonly string[] {
+function splitPath(path: string): readonly string[] {
   return path.slice(`${root}/ui/`.length).split('/').filter(Boolean).map(decodeURIComponent)
 }
 
 /** Identifies a screen. The tabs of a flag are one screen. */
-function screenOf(path: string): string {
-  return partsOf(path).slice(0, 2).join('/') || 'flags'
+function identifyScreen(path: string): string {
+  return splitPath(path).slice(0, 2).join('/') || 'flags'
 }
 
 /** Returns the title of the browser tab, with the most specific part first: `new-checkout · production · Flags`. */
-function titleOf(path: string, environment: string, features: Features): string {
-  const [screen = 'flags', key, tab = ''] = partsOf(path)
+function buildTitle(path: string, environment: string, features: Features): string {
+  const [screen = 'flags', key, tab = ''] = splitPath(path)
   const { screens, flag, title } = texts
   const ofFeature = features.screens.find((one) => one.path === `${root}/ui/${screen}`)
   const label = screen === 'flags' ? undefined : (ofFeature?.label ?? screens[screen as keyof typeof screens])
@@ -83,7 +83,7 @@ export function useScopeInUrl(): void {
   const { url, path, query, route } = useLocation()
   useLayoutEffect(() => {
     prefersProduction.value =
-      ['user', 'now'].includes(screenOf(path)) && (!query.env || (isProduction(query.env) && isReturning))
+      ['user', 'now'].includes(identifyScreen(path)) && (!query.env || (isProduction(query.env) && isReturning))
   }, [path])
   const space = namespace.value
   const env = isEnvironmentChosen.value ? environment.value : undefined

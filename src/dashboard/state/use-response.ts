@@ -1,12 +1,12 @@
 import { useEffect, useRef, useState } from 'preact/hooks'
-import { get, type Options, Problem, retryMsOf } from '../api/client.ts'
+import { get, getRetryDelayMs, type Options, Problem } from '../api/client.ts'
 import type { Audit, AuditEntry, Segment } from '../api/types.ts'
 import { lostSince } from './connection.ts'
 import { mesh } from './mesh.ts'
 import { environment, namespace } from './scope.ts'
 import { applyOverrides } from './segments.ts'
 
-export interface Asked<T> {
+export interface ResponseState<T> {
   readonly body?: T
   /** Callers show it, with `Fault` or `NotLoaded`. */
   readonly problem?: Error
@@ -48,7 +48,7 @@ function useLoaded<T>(
           if (requestNumber <= requests.done) return
           requests.done = requestNumber
           if (error instanceof Problem) fail(error)
-          const waitMs = retryMsOf(error)
+          const waitMs = getRetryDelayMs(error)
           if (isLast && waitMs !== undefined) timer = setTimeout(ask, waitMs)
         },
       )
@@ -65,8 +65,12 @@ function useLoaded<T>(
  * Returns the response to a GET request. Repeats the request when the path, query or `version` changes. Keeps the last
  * response until the next one arrives.
  */
-export function useResponse<T>(path: string, query: Options['query'] = {}, version: unknown = undefined): Asked<T> {
-  const [response, setResponse] = useState<Omit<Asked<T>, 'again'>>({})
+export function useResponse<T>(
+  path: string,
+  query: Options['query'] = {},
+  version: unknown = undefined,
+): ResponseState<T> {
+  const [response, setResponse] = useState<Omit<ResponseState<T>, 'again'>>({})
   const [count, setCount] = useState(0)
   useLoaded(() => get<T>(path, query), [JSON.stringify([path, query]), version, count], {
     take: (body) => setResponse({ body }),
@@ -120,8 +124,8 @@ export function useSegments(): ReturnType<typeof useStoredSegments> {
 }
 
 /** Returns all segments and overrides of the namespace. Loads them again when `version` changes. */
-export function useStoredSegments(version?: unknown): Pick<Asked<readonly Segment[]>, 'body' | 'problem'> {
-  const [response, setResponse] = useState<Omit<Asked<readonly Segment[]>, 'again'>>({})
+export function useStoredSegments(version?: unknown): Pick<ResponseState<readonly Segment[]>, 'body' | 'problem'> {
+  const [response, setResponse] = useState<Omit<ResponseState<readonly Segment[]>, 'again'>>({})
   const space = namespace.value
   useLoaded(() => loadSegments(space), [space, version], {
     take: (body) => setResponse({ body }),

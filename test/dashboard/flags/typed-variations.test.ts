@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import type { FlagType } from '../../../src/dashboard/api/types.ts'
-import { issueOf, variationsOf } from '../../../src/dashboard/flags/typed-variations.ts'
+import { findVariationIssue, parseVariations } from '../../../src/dashboard/flags/typed-variations.ts'
 
 test.each<[type: FlagType, text: string, value: unknown]>([
   ['number', '1,5', 1.5],
@@ -10,7 +10,7 @@ test.each<[type: FlagType, text: string, value: unknown]>([
   ['json', '{"a": 1, "a": 2}', { a: 2 }],
   ['json', 'blue', undefined],
 ])('the page reads a %s variation %j as %j, like the command line', (type, text, value) => {
-  expect(variationsOf(type, [{ name: 'on', text }])?.on).toEqual(value)
+  expect(parseVariations(type, [{ name: 'on', text }])?.on).toEqual(value)
 })
 
 test.each<[type: FlagType, text: string, fault: RegExp]>([
@@ -19,5 +19,5 @@ test.each<[type: FlagType, text: string, fault: RegExp]>([
   ['boolean', 'yes', /^Enter true or false$/],
 ])('the page names the issue of the %s variation %j', (type, text, issue) => {
   const typed = { name: 'on', text }
-  expect(issueOf(type, [typed], typed)).toMatch(issue)
+  expect(findVariationIssue(type, [typed], typed)).toMatch(issue)
 })

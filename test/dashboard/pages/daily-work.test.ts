@@ -65,9 +65,9 @@ test('the screen of a rollout has dates below its steps, and a button to turn th
   await node.send('POST', '/flags', running)
   const page = await openPage(node, '/ui/rollouts/checkout')
   await expect.poll(() => document.querySelector('svg time, svg text')?.textContent).toBeTruthy()
-  const { exactTime } = await import('../../../src/dashboard/components/format.ts')
+  const { formatExactTime } = await import('../../../src/dashboard/components/format.ts')
   expect([...document.querySelectorAll('svg text')].map((one) => one.textContent)).toEqual(
-    expect.arrayContaining([exactTime(soon), expect.stringMatching(/^1 Jan 2099, \d\d:\d\d/)]),
+    expect.arrayContaining([formatExactTime(soon), expect.stringMatching(/^1 Jan 2099, \d\d:\d\d/)]),
   )
   await page.click('Kill switch')
   await page.click('Turn off in default')

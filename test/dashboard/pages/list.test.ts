@@ -77,7 +77,7 @@ test('a row shows the description after the key, and the full name of the author
 
 test('times have their time zone', async () => {
   vi.stubEnv('TZ', 'Europe/Berlin')
-  const { exactTime } = await import('../../../src/dashboard/components/format.ts')
-  expect(exactTime('2026-12-24T20:40:00Z')).toBe('24 Dec 2026, 21:40 CET')
-  expect(exactTime('2099-07-24T20:40:00Z')).toBe('24 Jul 2099, 22:40 CEST')
+  const { formatExactTime } = await import('../../../src/dashboard/components/format.ts')
+  expect(formatExactTime('2026-12-24T20:40:00Z')).toBe('24 Dec 2026, 21:40 CET')
+  expect(formatExactTime('2099-07-24T20:40:00Z')).toBe('24 Jul 2099, 22:40 CEST')
 })

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
-import { snippets } from '../../../src/dashboard/screens/flag/snippets/snippets.ts'
+import { buildSnippets } from '../../../src/dashboard/screens/flag/snippets/snippets.ts'
 
 const use = {
   url: 'http://localhost:8080',
@@ -10,10 +10,10 @@ const use = {
   environment: 'default',
   isKeyed: false,
 } as const
-const codeOf = (options: object) => snippets({ ...use, ...options }).map(({ code }) => code)
+const codeOf = (options: object) => buildSnippets({ ...use, ...options }).map(({ code }) => code)
 
 test('the first example is the project client, and each example has its install command', () => {
-  const all = snippets(use)
+  const all = buildSnippets(use)
   expect(all[0]).toMatchObject({ install: 'curl -fO http://localhost:8080/client.tgz && npm install ./client.tgz' })
   expect(all[0]?.code).toContain("flags.isEnabled('new-checkout', { targetingKey: 'user-7' })")
   expect(all.filter(({ install }) => !install).map(({ name }) => name)).toEqual(['curl'])
@@ -45,7 +45,7 @@ test('the OFREP example for Java has the package versions that run with a node i
   ]
   const packages = found.map(([, group, artifact, version]) => `${group}:${artifact}:${version}`)
   const named =
-    snippets(use)
+    buildSnippets(use)
       .findLast(({ name }) => name === 'Java')
       ?.install?.split('\n') ?? []
   expect(named.length).toBeGreaterThan(1)
@@ -53,7 +53,7 @@ test('the OFREP example for Java has the package versions that run with a node i
 })
 
 test('examples of our clients name all nodes, and those for OFREP have a timeout', () => {
-  const all = snippets({ ...use, otherUrls: ['http://localhost:8081'] })
+  const all = buildSnippets({ ...use, otherUrls: ['http://localhost:8081'] })
   const named = all.filter(({ code }) => code.includes('localhost:8081')).map(({ name }) => name)
   expect(named).toEqual(['Node.js', 'Browser', 'Python', 'Go', 'Java', 'Node.js', 'React'])
   expect(all.filter(({ asksOneAddress, code }) => asksOneAddress && /timeout/i.test(code))).toHaveLength(5)

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { lookOf } from '../../../src/dashboard/flags/look.ts'
+import { pickVariationStyle } from '../../../src/dashboard/flags/look.ts'
 import type { FlagDefinition } from '../../../src/evaluation/model/model.ts'
 import { rolledOut, servedIn } from '../../../src/evaluation/model/served.ts'
 import { createRuleset } from '../../../src/evaluation/ruleset/ruleset.ts'
@@ -65,7 +65,7 @@ test('an environment has its own switch, and what it does not decide from the to
 })
 
 test('each variation has a look of its own, the grey ring is off, and from the ninth on there is none', () => {
-  expect(['on', 'off'].map((name) => lookOf(flag, name))).toEqual([1, 2])
+  expect(['on', 'off'].map((name) => pickVariationStyle(flag, name))).toEqual([1, 2])
   const many = { variations: Object.fromEntries([...'abcdefghijk'].map((name) => [name, name])), offVariation: 'c' }
-  expect([...'abcdefghijk'].map((name) => lookOf(many, name))).toEqual([1, 3, 2, 4, 5, 6, 7, 8, 0, 0, 0])
+  expect([...'abcdefghijk'].map((name) => pickVariationStyle(many, name))).toEqual([1, 3, 2, 4, 5, 6, 7, 8, 0, 0, 0])
 })

@@ -1,13 +1,13 @@
 import { useState } from 'preact/hooks'
 import { previewRemoval } from '../../../authoring/edits/removed-environment.ts'
-import { pathOf } from '../../api/client.ts'
+import { buildApiPath } from '../../api/client.ts'
 import { Button } from '../../components/button.tsx'
 import { Menu } from '../../components/menu.tsx'
 import { ReasonDialog } from '../../components/reason-dialog.tsx'
 import { loadDeclared } from '../../state/declared.ts'
-import { startEnvironment } from '../../state/environment-names.ts'
+import { pickInitialEnvironment } from '../../state/environment-names.ts'
 import { chooseEnvironment, declared, flags, namespaceOfSettings } from '../../state/scope.ts'
-import { show, showProblem } from '../../state/toast.ts'
+import { showProblem, showToast } from '../../state/toast.ts'
 import { write } from '../../state/writes.ts'
 import { taskTexts } from '../../texts/tasks.ts'
 
@@ -18,18 +18,18 @@ export function DeleteEnvironment({ names }: { readonly names: readonly string[]
   const [name, setName] = useState('')
   const { switched, retargeted } = previewRemoval(flags.value.values(), name)
   async function remove(reason?: string): Promise<void> {
-    await write('', pathOf('environments', name), {
+    await write('', buildApiPath('environments', name), {
       method: 'DELETE',
       query: { namespace: namespaceOfSettings.peek(), reason },
     })
     void loadDeclared()
     chooseEnvironment(
-      startEnvironment(
+      pickInitialEnvironment(
         declared.peek().filter((one) => one !== name),
         '',
       ),
     )
-    show({ text: t.deleted(name) })
+    showToast({ text: t.deleted(name) })
   }
   return (
     <>
@@ -47,7 +47,7 @@ export function DeleteEnvironment({ names }: { readonly names: readonly string[]
           heading={t.removeHeading(declared.value.length > 0 ? t.inAllNamespaces(name) : name)}
           text={t.removeText(switched, retargeted)}
           action={taskTexts.remove.action}
-          isGrave
+          isDestructive
           isProposed={false}
           onClose={() => setName('')}
           onGo={(reason) => void remove(reason).catch(showProblem)}

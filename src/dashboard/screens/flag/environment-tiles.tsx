@@ -1,10 +1,10 @@
 import { useState } from 'preact/hooks'
 import { servedIn } from '../../../evaluation/model/served.ts'
 import type { Flag } from '../../api/types.ts'
-import { stateWords } from '../../changes/served-words.ts'
+import { describeState } from '../../changes/served-words.ts'
 import { now } from '../../components/format.ts'
 import { Switch } from '../../flags/switch.tsx'
-import { draftIn, stateIn, switchDraft } from '../../state/drafts.ts'
+import { findDraft, readDraftState, switchDraft } from '../../state/drafts.ts'
 import { chooseEnvironment, environment, environments, isProduction, mainEnvironments } from '../../state/scope.ts'
 import { texts } from '../../texts.ts'
 
@@ -33,13 +33,13 @@ export function EnvironmentTiles({ flag }: { readonly flag: Flag }) {
 function Tile({ flag, name }: { readonly flag: Flag; readonly name: string }) {
   const { enabled } = servedIn(flag, name, now.value)
   const isSelected = name === environment.value
-  const draft = isSelected ? draftIn(flag, name) : undefined
-  const isOn = draft ? stateIn(draft.mine, name).enabled : enabled
+  const draft = isSelected ? findDraft(flag, name) : undefined
+  const isOn = draft ? readDraftState(draft.mine, name).enabled : enabled
   const words = (
     <>
       <b>{name}</b>
       <span>
-        {stateWords(flag, name, now.value)}
+        {describeState(flag, name, now.value)}
         {isOn !== enabled && t.isUnsaved(isOn)}
       </span>
     </>

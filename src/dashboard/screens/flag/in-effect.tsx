@@ -3,8 +3,8 @@ import { isolateBidi } from '../../../authoring/description/words.ts'
 import { isInEffect } from '../../../base/is-in-effect.ts'
 import { clientName } from '../../../base/text/client-name.ts'
 import type { ApiResponse } from '../../../schemas/responses.ts'
-import { get, pathOf, retryMsOf } from '../../api/client.ts'
-import { exactTime, lasting } from '../../components/format.ts'
+import { buildApiPath, get, getRetryDelayMs } from '../../api/client.ts'
+import { formatDuration, formatExactTime } from '../../components/format.ts'
 import { lastWrite } from '../../state/writes.ts'
 import { texts } from '../../texts.ts'
 
@@ -29,13 +29,13 @@ export function InEffect({ flagKey }: { readonly flagKey: string }) {
     async function ask(): Promise<void> {
       let waitMs = performance.now() < oftenUntilMs ? askEveryMs : askRarelyMs
       try {
-        const found = await get<Receipt>(`${pathOf('flags', flagKey)}/reach`, { namespace, version, environment })
+        const found = await get<Receipt>(`${buildApiPath('flags', flagKey)}/reach`, { namespace, version, environment })
         if (!isWanted) return
         setReceipt(found)
         if (isInEffect(found)) return
       } catch (error) {
         // Older nodes have no receipts, or refuse them to restricted keys.
-        const retryMs = retryMsOf(error)
+        const retryMs = getRetryDelayMs(error)
         if (retryMs === undefined || !isWanted) return
         waitMs = Math.max(waitMs, retryMs)
       }
@@ -85,14 +85,21 @@ export function InEffect({ flagKey }: { readonly flagKey: string }) {
           <li>{t.node(name, reason)}</li>
         ))}
         {waitingFor.clients.map(({ kind, lastSeenMs, pollsEveryMs, ...client }) => (
-          <li>{t.client(clientName(client), kind, lasting(lastSeenMs), pollsEveryMs && lasting(pollsEveryMs))}</li>
+          <li>
+            {t.client(
+              clientName(client),
+              kind,
+              formatDuration(lastSeenMs),
+              pollsEveryMs && formatDuration(pollsEveryMs),
+            )}
+          </li>
         ))}
         {waitingFor.formerClients?.map(({ node, count, forMs }) => (
-          <li>{t.formerClients(node, count, lasting(forMs))}</li>
+          <li>{t.formerClients(node, count, formatDuration(forMs))}</li>
         ))}
         {receipt.reconnectingForMs !== undefined && <li>{t.reconnecting}</li>}
         {lost?.clients.map((client) => (
-          <li>{t.lostClient(clientName(client), client.kind, lasting(client.lastSeenMs))}</li>
+          <li>{t.lostClient(clientName(client), client.kind, formatDuration(client.lastSeenMs))}</li>
         ))}
       </ul>
     </details>
@@ -105,5 +112,5 @@ function revertedText({ switch: result }: Receipt, enabled: boolean): string | u
   const { environment, nodesOn, nodesOff, next, replacedBy } = result
   if ((enabled ? nodesOff : nodesOn) > 0)
     return t.reverted(enabled ? 'off' : 'on', environment, replacedBy && isolateBidi(replacedBy.actor))
-  return !enabled && next?.enabled ? t.planned(environment, exactTime(next.at)) : undefined
+  return !enabled && next?.enabled ? t.planned(environment, formatExactTime(next.at)) : undefined
 }

@@ -4,8 +4,8 @@ import { clusterNow } from '../../../base/cluster-clock.ts'
 import { settingsIn } from '../../../evaluation/model/effective-settings.ts'
 import { Problem } from '../../api/client.ts'
 import type { Flag, Warning } from '../../api/types.ts'
-import { issueWords } from '../../changes/issue-words.ts'
-import { differences } from '../../changes/lines.ts'
+import { describeIssue } from '../../changes/issue-words.ts'
+import { listDifferences } from '../../changes/lines.ts'
 import { Button } from '../../components/button.tsx'
 import { Icon } from '../../components/icon.tsx'
 import { EnvironmentBadge } from '../../components/reason-dialog.tsx'
@@ -17,11 +17,11 @@ import {
   type Draft,
   draft,
   listPatches,
-  renamedIn,
+  listRenamedDependents,
+  readDraftState,
   saveDraft,
   setDraft,
   setPart,
-  stateIn,
   verdict,
 } from '../../state/drafts.ts'
 import { flipping } from '../../state/flip.ts'
@@ -67,7 +67,7 @@ function Bar({ draft }: { readonly draft: Draft }) {
     setProblem(undefined)
     try {
       await saveDraft(draft, reason)
-      showWritten(summaryOf(draft))
+      showWritten(summarizeDraft(draft))
     } catch (error) {
       setProblem(error as Error)
     } finally {
@@ -145,7 +145,7 @@ interface SummaryProps {
 
 /** Shows the number of changes, and the first fault, warning or change. */
 function Summary({ draft: { base, mine }, isOpen, onToggle }: SummaryProps) {
-  const changed = differences(base, mine)
+  const changed = listDifferences(base, mine)
   const [first] = changed
   const { problem, faults = [], warnings = [] } = verdict.value ?? {}
   const [issue] = [...(problem?.faults ?? []), ...faults]
@@ -157,10 +157,10 @@ function Summary({ draft: { base, mine }, isOpen, onToggle }: SummaryProps) {
       {isStale && <span class="badge warn">{t.basedOnOlder}</span>}
       {problem || issue ? (
         <button type="button" class="link bad-t ellipsis" onClick={showIssue}>
-          {issue ? issueWords(issue) : problem?.message}
+          {issue ? describeIssue(issue) : problem?.message}
         </button>
       ) : warning ? (
-        <span class="warn-t ellipsis">{issueWords(warning)}</span>
+        <span class="warn-t ellipsis">{describeIssue(warning)}</span>
       ) : (
         first && (
           <>
@@ -186,21 +186,21 @@ function showIssue(): void {
 /** Lists all faults, warnings and differences. */
 function Review({ draft }: { readonly draft: Draft }) {
   const { base, mine } = draft
-  const renamed = renamedIn(draft)
+  const renamed = listRenamedDependents(draft)
   const { problem, faults = [], warnings = [] } = verdict.value ?? {}
   return (
     <div class="review form">
       {renamed.length > 0 && <p>{t.alsoUpdates(renamed.map(({ before }) => before.key))}</p>}
       {problem && <ErrorMessage problem={problem} />}
       {faults.map((issue) => (
-        <p class="err">{issueWords(issue)}</p>
+        <p class="err">{describeIssue(issue)}</p>
       ))}
       {warnings.map((warning) => (
         <p class="note">
-          {issueWords(warning)} <UseAlgorithm flag={mine} warning={warning} />
+          {describeIssue(warning)} <UseAlgorithm flag={mine} warning={warning} />
         </p>
       ))}
-      <DifferenceList differences={differences(base, mine)} />
+      <DifferenceList differences={listDifferences(base, mine)} />
     </div>
   )
 }
@@ -217,16 +217,16 @@ function UseAlgorithm({ flag, warning: { algorithm } }: { readonly flag: Flag; r
   )
 }
 
-function summaryOf({ base, mine }: Draft): string {
-  const [first, ...more] = differences(base, mine)
+function summarizeDraft({ base, mine }: Draft): string {
+  const [first, ...more] = listDifferences(base, mine)
   return [first?.summary, more.length > 0 && texts.entry.more(more.length)].filter(Boolean).join(' ')
 }
 
 /** Names the effect: the flag turns on, or the environments that change. A new description has none. */
 function saveLabel({ base, mine }: Draft, affected: readonly string[]): string {
   const [only = ''] = affected
-  const { enabled } = stateIn(mine, only)
-  if (affected.length === 1 && enabled && !stateIn(base, only).enabled) return t.turnOnIn(only)
+  const { enabled } = readDraftState(mine, only)
+  if (affected.length === 1 && enabled && !readDraftState(base, only).enabled) return t.turnOnIn(only)
   if (affected.length === 0) return t.save
   return t.saveTo(affected.length > 2 && affected.length === environments.value.length ? [t.everywhere] : affected)
 }

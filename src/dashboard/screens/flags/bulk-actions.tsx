@@ -15,8 +15,8 @@ import { inheritedText } from '../../flags/turn-on-dialog.tsx'
 import { Unsaved } from '../../flags/unsaved.tsx'
 import { needsApproval } from '../../state/approvals.ts'
 import { changeFlags } from '../../state/bulk.ts'
-import { valuesOf } from '../../state/flag-filter.ts'
-import { environmentsSwitched } from '../../state/flip.ts'
+import { listFilterOptions } from '../../state/flag-filter.ts'
+import { findSwitchEnvironments } from '../../state/flip.ts'
 import { environment, environments, flags, isProduction } from '../../state/scope.ts'
 import { showProblem } from '../../state/toast.ts'
 import { taskTexts } from '../../texts/tasks.ts'
@@ -77,19 +77,19 @@ function ChangeDialog({ action, keys, onClose }: ChangeDialogProps) {
     const affected = keys.flatMap((key) => {
       const flag = flags.peek().get(key)
       if (!flag || target === undefined) return []
-      if (action !== 'copy') return environmentsSwitched(flag, target, action === 'on')
+      if (action !== 'copy') return findSwitchEnvironments(flag, target, action === 'on')
       return findAffectedEnvironments(flag, withSettings(flag, from, target), environments.peek())
     })
     return [...new Set(affected)].filter(isProduction)
   }, [keys.join(), action, from, target])
   const chosen = keys.map((key) => flags.value.get(key)).filter((flag) => flag !== undefined)
-  const resultOf = (flag: Flag) =>
+  const previewResult = (flag: Flag) =>
     target === undefined
       ? flag
       : action === 'copy'
         ? withSettings(flag, from, target)
         : withPart(flag, toPartPath(from, 'enabled'), action === 'on')
-  const patches = Object.fromEntries(chosen.map((flag) => [flag.key, patchOf(action, flag, value)]))
+  const patches = Object.fromEntries(chosen.map((flag) => [flag.key, buildPatch(action, flag, value)]))
   const place = { environment: target, ...(action === 'copy' && { from }) }
   async function change(reason: string): Promise<void> {
     try {
@@ -105,7 +105,9 @@ function ChangeDialog({ action, keys, onClose }: ChangeDialogProps) {
       environment={action === 'copy' ? undefined : target}
       isInProduction={target !== undefined && (isProduction(target) || production.length > 0)}
       text={target && inheritedText(target, production)}
-      isProposed={chosen.some((flag) => needsApproval(flag, resultOf(flag), action === 'copy' ? 'indirect' : 'direct'))}
+      isProposed={chosen.some((flag) =>
+        needsApproval(flag, previewResult(flag), action === 'copy' ? 'indirect' : 'direct'),
+      )}
       action={label}
       onClose={onClose}
       onGo={(reason) => void change(reason)}
@@ -125,7 +127,7 @@ function ChangeDialog({ action, keys, onClose }: ChangeDialogProps) {
         >
           <Suggestions
             id="known-values"
-            values={valuesOf(({ tags = [], owner }) => (action === 'addTag' ? tags : [owner]))}
+            values={listFilterOptions(({ tags = [], owner }) => (action === 'addTag' ? tags : [owner]))}
           />
         </TextField>
       )}
@@ -134,7 +136,7 @@ function ChangeDialog({ action, keys, onClose }: ChangeDialogProps) {
 }
 
 /** Returns the merge patch of an action. Those of `on` and `off` apply to one environment, and a copy needs none. */
-function patchOf(action: ChangeDialogProps['action'], flag: Flag, value: string): object {
+function buildPatch(action: ChangeDialogProps['action'], flag: Flag, value: string): object {
   if (action === 'on' || action === 'off') return { enabled: action === 'on' }
   if (action === 'setOwner') return { owner: value.trim() }
   if (action === 'addTag') return { tags: [...new Set([...(flag.tags ?? []), value.trim()])] }

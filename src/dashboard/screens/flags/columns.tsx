@@ -1,11 +1,11 @@
 import { Menu } from '../../components/menu.tsx'
 import { isNarrow, widthPx } from '../../components/use-window.ts'
 import { environment, environments, mainEnvironments } from '../../state/scope.ts'
-import { stored } from '../../state/stored.ts'
+import { createStoredSignal } from '../../state/stored.ts'
 import { texts } from '../../texts.ts'
 
 /** The environments that the user has selected, separated by commas. '' lets the page select those that fit. */
-const chosen = stored('flags.columns', '')
+const chosen = createStoredSignal('flags.columns', '')
 
 /** Returns the environments with a column. Phones show only the selected one. */
 export function shownColumns(): readonly string[] {

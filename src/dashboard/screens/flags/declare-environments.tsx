@@ -1,12 +1,12 @@
 import { useState } from 'preact/hooks'
-import { ask } from '../../api/client.ts'
+import { callApi } from '../../api/client.ts'
 import { Button } from '../../components/button.tsx'
 import { TextField } from '../../components/fields.tsx'
 import { FormDialog } from '../../components/form-dialog.tsx'
 import { loadDeclared } from '../../state/declared.ts'
-import { startEnvironment } from '../../state/environment-names.ts'
-import { chooseEnvironment, declared, may, self } from '../../state/scope.ts'
-import { show } from '../../state/toast.ts'
+import { pickInitialEnvironment } from '../../state/environment-names.ts'
+import { chooseEnvironment, declared, hasPermission, self } from '../../state/scope.ts'
+import { showToast } from '../../state/toast.ts'
 import { taskTexts } from '../../texts/tasks.ts'
 
 const t = taskTexts.environment
@@ -16,14 +16,14 @@ export function DeclareEnvironments() {
   const [isOpen, setOpen] = useState(false)
   const [text, setText] = useState('staging, production')
   const hasFlags = self.value?.namespaces.some((name) => name !== 'default')
-  if (!may('admin') || hasFlags || declared.value.length > 0) return null
+  if (!hasPermission('admin') || hasFlags || declared.value.length > 0) return null
 
   async function declare(): Promise<void> {
     const environments = text.split(/[\s,]+/).filter(Boolean)
-    await ask('/init', { method: 'POST', body: { environments }, warnings: 'toast' })
+    await callApi('/init', { method: 'POST', body: { environments }, warnings: 'toast' })
     await loadDeclared()
-    chooseEnvironment(startEnvironment(environments, ''))
-    show({ text: t.done(environments.join(', ')) })
+    chooseEnvironment(pickInitialEnvironment(environments, ''))
+    showToast({ text: t.done(environments.join(', ')) })
   }
 
   return (

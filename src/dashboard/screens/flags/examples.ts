@@ -1,4 +1,4 @@
-import { pathOf } from '../../api/client.ts'
+import { buildApiPath } from '../../api/client.ts'
 import type { Flag } from '../../api/types.ts'
 import { deleteFlags } from '../../state/bulk.ts'
 import { declared, flags, isProduction } from '../../state/scope.ts'
@@ -77,7 +77,7 @@ export async function addExamples(): Promise<void> {
 export async function removeExamples(): Promise<void> {
   try {
     await deleteFlags(exampleFlags().map(({ key }) => key))
-    await write(segment, pathOf('segments', segment), { method: 'DELETE' })
+    await write(segment, buildApiPath('segments', segment), { method: 'DELETE' })
   } catch (error) {
     showProblem(error)
   }

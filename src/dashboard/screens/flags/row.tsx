@@ -9,7 +9,7 @@ import { DaySpark } from '../../components/spark.tsx'
 import { Ago } from '../../components/time.tsx'
 import { Switch } from '../../flags/switch.tsx'
 import type { Day, Staleness } from '../../page-feature.ts'
-import { environment, isProduction, may } from '../../state/scope.ts'
+import { environment, hasPermission, isProduction } from '../../state/scope.ts'
 import { texts } from '../../texts.ts'
 import { flagPath } from '../paths.ts'
 import { Lifecycle } from './lifecycle.tsx'
@@ -31,7 +31,7 @@ export function FlagRow({ flag, environments, index, filled, day, stale, selecti
   const about = flag.description ?? flag.name ?? flag.tags?.join(', ')
   return (
     <tr aria-rowindex={index}>
-      {may('write') && <SelectRow selection={selection} name={flag.key} />}
+      {hasPermission('write') && <SelectRow selection={selection} name={flag.key} />}
       <td>
         <a class="flagcell" href={flagPath(flag.key)}>
           <span class="key" dir="auto">

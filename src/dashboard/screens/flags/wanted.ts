@@ -2,7 +2,7 @@ import { computed, effect, signal } from '@preact/signals'
 import { clusterNow } from '../../../base/cluster-clock.ts'
 import { servedIn } from '../../../evaluation/model/served.ts'
 import type { Flag } from '../../api/types.ts'
-import { clear, createFlagFilter, fits, isSet } from '../../state/flag-filter.ts'
+import { clear, createFlagFilter, isSet, matchesFilter } from '../../state/flag-filter.ts'
 import { isLoaded } from '../../state/flags.ts'
 import { environment, flags } from '../../state/scope.ts'
 import { isMine } from '../../state/writes.ts'
@@ -31,7 +31,7 @@ effect(() => {
 })
 
 /** Sorts the rows. Until the next call, changes do not move them. */
-export function putInOrder(): void {
+export function sortRows(): void {
   ordered.value = flags.peek()
 }
 
@@ -53,7 +53,7 @@ export const changedSince = computed(() => {
 })
 
 function isWanted(flag: Flag): boolean {
-  if (!fits(wanted, flag)) return false
+  if (!matchesFilter(wanted, flag)) return false
   if (wanted.state.value === '') return true
   return servedIn(flag, environment.value, clusterNow()).enabled === (wanted.state.value === 'on')
 }

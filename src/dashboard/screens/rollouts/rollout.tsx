@@ -4,16 +4,16 @@ import { describeNextStep, describeShares } from '../../../authoring/description
 import type { PendingStep } from '../../../evaluation/model/pending-steps.ts'
 import { type Running, rolledOut, rolloutIn, runningIn } from '../../../evaluation/model/served.ts'
 import type { Flag, Rollout } from '../../api/types.ts'
-import { exactTime, now } from '../../components/format.ts'
+import { formatExactTime, now } from '../../components/format.ts'
 import { EnvironmentBadge } from '../../components/reason-dialog.tsx'
 import { Empty } from '../../components/states.tsx'
 import { Stops } from '../../flags/stops.tsx'
 import { KillSwitch, switchingOff } from '../../flags/switch.tsx'
-import { Division } from '../../flags/variation.tsx'
+import { WeightBar } from '../../flags/variation.tsx'
 import { Panels } from '../../frame/panels.tsx'
 import { useFeatures } from '../../page-feature.ts'
 import { isLoaded } from '../../state/flags.ts'
-import { environment, flags, may } from '../../state/scope.ts'
+import { environment, flags, hasPermission } from '../../state/scope.ts'
 import { listen } from '../../state/shortcuts.ts'
 import { texts } from '../../texts.ts'
 import { RecentChanges } from '../flag/history.tsx'
@@ -35,7 +35,7 @@ export function RolloutScreen() {
     const act = (selector: string, how: 'click' | 'focus') => () =>
       document.querySelector<HTMLElement>(selector)?.[how]()
     const kill = () => {
-      if (flag && may('write')) switchingOff.value = { flag, environment: environment.peek() }
+      if (flag && hasPermission('write')) switchingOff.value = { flag, environment: environment.peek() }
     }
     return listen({ p: act('.pause', 'click'), n: act('.hasten', 'click'), u: act('.event .btn', 'focus'), K: kill })
   }, [flag])
@@ -67,9 +67,9 @@ export function RolloutScreen() {
 function Now({ running: { flag, weights, next } }: { readonly running: Running }) {
   return (
     <span class="share">
-      <Division flag={flag} weights={weights} />
+      <WeightBar flag={flag} weights={weights} />
       <b>{describeShares(flag, weights)}</b>
-      {next?.at && <span class="quiet">{t.soon(describeShares(flag, next.weights), exactTime(next.at))}</span>}
+      {next?.at && <span class="quiet">{t.soon(describeShares(flag, next.weights), formatExactTime(next.at))}</span>}
     </span>
   )
 }
@@ -102,7 +102,7 @@ function Watched({ flag, rollout }: { readonly flag: Flag; readonly rollout: Rol
 }
 
 function Over({ name, flag }: { readonly name: string; readonly flag: Flag | undefined }) {
-  const next = flag && describeNextStep(flag, environment.value, now.value, exactTime)
+  const next = flag && describeNextStep(flag, environment.value, now.value, formatExactTime)
   return (
     <Empty icon="rollouts" heading={t.over(name, environment.value)} text={next ? t.upcoming(next) : t.overText}>
       <a class="btn" href={flagPath(name)}>

@@ -11,8 +11,8 @@ import { ReasonDialog } from '../../components/reason-dialog.tsx'
 import { PatchPreview } from '../../flags/impact.tsx'
 import { inheritedText } from '../../flags/turn-on-dialog.tsx'
 import { protections } from '../../state/approvals.ts'
-import { environmentsServed } from '../../state/flip.ts'
-import { environment, isProduction, may } from '../../state/scope.ts'
+import { findFallthroughEnvironments } from '../../state/flip.ts'
+import { environment, hasPermission, isProduction } from '../../state/scope.ts'
 import { showProblem } from '../../state/toast.ts'
 import { showWritten } from '../../state/undo.ts'
 import { patchFlag } from '../../state/writes.ts'
@@ -25,7 +25,7 @@ export function Steps({ running }: { readonly running: Running }) {
   const [isHastening, setHastening] = useState(false)
   const { flag, next, rollout } = running
   const name = environment.value
-  if (!next || !may('write')) return null
+  if (!next || !hasPermission('write')) return null
   async function hold(patch: object, weights: readonly Weight[], reason: string, done = t.held): Promise<void> {
     try {
       const headers = { 'if-match': `"${flag.version}"` }
@@ -35,7 +35,9 @@ export function Steps({ running }: { readonly running: Running }) {
       showProblem(error)
     }
   }
-  const affected = environmentsServed(flag, name, { rollout: { ...rollout, weights: next.weights, schedule: [] } })
+  const affected = findFallthroughEnvironments(flag, name, {
+    rollout: { ...rollout, weights: next.weights, schedule: [] },
+  })
   const production = affected.filter(isProduction)
   function pause(): void {
     const weights = weightsOf({ rollout }, clusterNow())

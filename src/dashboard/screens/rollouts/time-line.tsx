@@ -1,4 +1,4 @@
-import { exactTime, now, percent } from '../../components/format.ts'
+import { formatExactTime, now, percent } from '../../components/format.ts'
 import { isNarrow } from '../../components/use-window.ts'
 import { texts } from '../../texts.ts'
 
@@ -32,7 +32,7 @@ export function TimeLine({ first, steps }: { readonly first: number; readonly st
     dated.add(atMs)
     endX = x(atMs)
   }
-  const label = steps.map(({ atMs, share }) => `${exactTime(atMs)} ${percent(share)}`).join(', ')
+  const label = steps.map(({ atMs, share }) => `${formatExactTime(atMs)} ${percent(share)}`).join(', ')
   return (
     <svg viewBox={`0 0 ${width} ${height}`} class="timeline" role="img" aria-label={label}>
       <clipPath id="past">
@@ -52,7 +52,7 @@ export function TimeLine({ first, steps }: { readonly first: number; readonly st
           </text>
           {dated.has(atMs) && (
             <text x={x(atMs)} y={height - 2} text-anchor="middle">
-              {exactTime(atMs)}
+              {formatExactTime(atMs)}
             </text>
           )}
         </>

@@ -1,8 +1,8 @@
 import { useMemo, useState } from 'preact/hooks'
 import { isProduction } from '../../../base/production.ts'
 import type { Segment } from '../../../evaluation/model/model.ts'
-import { type Options, pathOf } from '../../api/client.ts'
-import { differences } from '../../changes/lines.ts'
+import { buildApiPath, type Options } from '../../api/client.ts'
+import { listDifferences } from '../../changes/lines.ts'
 import { Button } from '../../components/button.tsx'
 import { SelectField } from '../../components/fields.tsx'
 import { Card } from '../../components/layout.tsx'
@@ -10,7 +10,7 @@ import { ReasonDialog } from '../../components/reason-dialog.tsx'
 import { DifferenceList } from '../../flags/difference-list.tsx'
 import { ImpactPreview } from '../../flags/impact.tsx'
 import { protections } from '../../state/approvals.ts'
-import { environment, environments, may, seesAllEnvironments } from '../../state/scope.ts'
+import { environment, environments, hasPermission, seesAllEnvironments } from '../../state/scope.ts'
 import { applyOverrides, listOverriding, listReached } from '../../state/segments.ts'
 import { showProblem } from '../../state/toast.ts'
 import { showWritten } from '../../state/undo.ts'
@@ -31,7 +31,7 @@ type DialogProps = OverrideProps & { readonly onClose: () => void }
 export function OverrideCard({ override, stored, isEditing }: OverrideProps & { readonly isEditing: boolean }) {
   const [dialog, setDialog] = useState<'promote' | 'discard'>()
   const shared = stored.find(({ key }) => key === override.key)
-  const changes = useMemo(() => (shared ? differences(shared, override) : []), [shared?.version, override.version])
+  const changes = useMemo(() => (shared ? listDifferences(shared, override) : []), [shared?.version, override.version])
   const dialogProps = { override, stored, onClose: () => setDialog(undefined) }
   return (
     <Card heading={t.override(environment.value)}>
@@ -39,7 +39,7 @@ export function OverrideCard({ override, stored, isEditing }: OverrideProps & { 
         <p class="quiet">{shared ? (changes.length > 0 ? t.differs : t.same) : t.existsOnly(environment.value)}</p>
         {changes.length > 0 && <DifferenceList differences={changes} />}
         {isEditing && <p class="quiet">{t.saveFirst}</p>}
-        {may('write') && (
+        {hasPermission('write') && (
           <footer>
             <Button disabled={isEditing} onClick={() => setDialog('discard')}>
               {t.discard}…
@@ -70,7 +70,7 @@ function PromoteDialog({ override: latest, stored, onClose }: DialogProps) {
   const target = applyOverrides(stored, to).find((one) => one.key === key)
   const hasDiverged = target !== undefined && target.updatedAt > override.createdAt
   const reached = to ? [to] : listReached(stored, key)
-  const path = `${pathOf('segments', key)}/promote`
+  const path = `${buildApiPath('segments', key)}/promote`
   const query = { environment: from, to: to || undefined, overwrite: isOverwriting ? 'true' : undefined }
   return (
     <ReasonDialog
@@ -88,7 +88,7 @@ function PromoteDialog({ override: latest, stored, onClose }: DialogProps) {
         options={{ '': t.sharedTarget, ...Object.fromEntries(others.map((name) => [name, t.only(name)])) }}
         onChoose={setTo}
       />
-      <DifferenceList differences={differences(target ?? null, override)} />
+      <DifferenceList differences={listDifferences(target ?? null, override)} />
       <ImpactPreview method="POST" path={path} query={query} />
       {hasDiverged && (
         <label class="check">
@@ -102,14 +102,14 @@ function PromoteDialog({ override: latest, stored, onClose }: DialogProps) {
 
 function DiscardDialog({ override, onClose }: DialogProps) {
   const { key } = override
-  const path = pathOf('segments', key)
+  const path = buildApiPath('segments', key)
   const query = { environment: environment.value }
   return (
     <ReasonDialog
       heading={t.discardHeading(key, query.environment)}
       environment={query.environment}
       action={t.discard}
-      isGrave
+      isDestructive
       onClose={onClose}
       onGo={(reason) => send(override, path, { method: 'DELETE', query: { ...query, reason } }, t.discarded(key))}
     >

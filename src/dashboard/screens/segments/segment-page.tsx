@@ -2,9 +2,9 @@ import type { ComponentChildren } from 'preact'
 import { useLayoutEffect, useState } from 'preact/hooks'
 import { isProduction } from '../../../base/production.ts'
 import { describeSegmentKey, toOverrideKey } from '../../../evaluation/model/override-keys.ts'
-import { get, Problem, pathOf } from '../../api/client.ts'
+import { buildApiPath, get, Problem } from '../../api/client.ts'
 import type { Condition, Segment, SegmentDefinition } from '../../api/types.ts'
-import { type Difference, differences } from '../../changes/lines.ts'
+import { type Difference, listDifferences } from '../../changes/lines.ts'
 import { Button } from '../../components/button.tsx'
 import { TextField } from '../../components/fields.tsx'
 import { KeyLink } from '../../components/item-table.tsx'
@@ -14,7 +14,7 @@ import { Empty, ErrorMessage } from '../../components/states.tsx'
 import { DifferenceList } from '../../flags/difference-list.tsx'
 import { ImpactPreview } from '../../flags/impact.tsx'
 import { protections } from '../../state/approvals.ts'
-import { environment, may, namespace, seesAllEnvironments } from '../../state/scope.ts'
+import { environment, hasPermission, namespace, seesAllEnvironments } from '../../state/scope.ts'
 import {
   applyOverrides,
   listDependentFlags,
@@ -102,7 +102,7 @@ export function SegmentPage({ name, stored }: SegmentPageProps) {
         label={t.scope}
         options={[true, false]}
         value={isOverride}
-        nameOf={(only) => (only ? t.only(selected) : t.all)}
+        getLabel={(only) => (only ? t.only(selected) : t.all)}
         onChoose={chooseScope}
       />
     </>
@@ -184,7 +184,7 @@ function SegmentForm({ edit, isNew, isChanged, isProposed, onChange, onDone, chi
   const moveOn = useMoveOn()
   const [reason, setReason] = useState('')
   const [problem, setProblem] = useState<Error>()
-  const path = pathOf('segments', key)
+  const path = buildApiPath('segments', key)
   const query = { environment: isOverride ? environment.value : undefined }
   useLayoutEffect(() => listen({ 'Control s': saveTyped }), [])
   async function send(method: 'PUT' | 'DELETE'): Promise<void> {
@@ -214,7 +214,7 @@ function SegmentForm({ edit, isNew, isChanged, isProposed, onChange, onDone, chi
       ...query,
       namespace: namespace.peek(),
     })
-    onChange({ isOverride, base: newer, mine: mergeSegments(old, mine, newer), theirs: differences(old, newer) })
+    onChange({ isOverride, base: newer, mine: mergeSegments(old, mine, newer), theirs: listDifferences(old, newer) })
   }
   return (
     <form
@@ -237,7 +237,7 @@ function SegmentForm({ edit, isNew, isChanged, isProposed, onChange, onDone, chi
           <DifferenceList differences={theirs} />
         </div>
       )}
-      {base && may('write') && (
+      {base && hasPermission('write') && (
         <div class="segment-impact">
           {isChanged ? (
             <ImpactPreview method="PUT" path={path} query={query} body={mine} />
@@ -247,7 +247,7 @@ function SegmentForm({ edit, isNew, isChanged, isProposed, onChange, onDone, chi
         </div>
       )}
       {problem && <ErrorMessage problem={problem} />}
-      {may('write') && (
+      {hasPermission('write') && (
         <>
           <TextField label={texts.switchOff.reason} dir="auto" maxLength={1_000} value={reason} onText={setReason} />
           <footer>

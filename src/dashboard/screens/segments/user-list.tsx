@@ -5,7 +5,7 @@ import { formatList, parseList } from '../../../base/text/list-text.ts'
 import { findDecimalId, findRoundedId } from '../../../base/text/rounded-id.ts'
 import { RemoveButton } from '../../components/button.tsx'
 import { ListField } from '../../components/list-field.tsx'
-import { may } from '../../state/scope.ts'
+import { hasPermission } from '../../state/scope.ts'
 import { texts } from '../../texts.ts'
 
 const t = texts.segments
@@ -24,7 +24,7 @@ interface UserListProps {
 }
 
 /** Returns a warning about a list from a spreadsheet, if it needs one. */
-function warningFor(users: readonly string[]): string | undefined {
+function findListWarning(users: readonly string[]): string | undefined {
   const rounded = findRoundedId(users)
   const header = findColumnName(users)
   const joined = findJoined(users)
@@ -40,7 +40,7 @@ export function UserList({ label, heading, users, onChange }: UserListProps) {
   const [before, setBefore] = useState(users)
   const [added, setAdded] = useState<readonly string[]>([])
   const [removed, setRemoved] = useState<readonly string[]>([])
-  const text = useMemo(() => warningFor(users), [users])
+  const text = useMemo(() => findListWarning(users), [users])
   const [isTyped, setTyped] = useState(false)
   const isLong = before.length > (isTyped ? pastedMax : editableMax)
   function change(next: { readonly added?: readonly string[]; readonly removed?: readonly string[] }): void {
@@ -120,7 +120,7 @@ function UserSearch({ users, onRemove }: Pick<UserListProps, 'users'> & { readon
         {matches.slice(0, matchesShownMax).map((user) => (
           <li key={user}>
             <bdi class="mono">{user}</bdi>
-            {may('write') && <RemoveButton label={t.removeUser(user)} onClick={() => onRemove(user)} />}
+            {hasPermission('write') && <RemoveButton label={t.removeUser(user)} onClick={() => onRemove(user)} />}
           </li>
         ))}
         {matches.length === 0 && <li class="quiet">{t.noUser}</li>}

@@ -3,10 +3,10 @@ import { describeStep, findRange, locateStep } from '../../../authoring/descript
 import type { Step } from '../../../evaluation/compile/explain/trace.ts'
 import { settingsIn } from '../../../evaluation/model/effective-settings.ts'
 import { toSharedKey } from '../../../evaluation/model/override-keys.ts'
-import { ask } from '../../api/client.ts'
+import { callApi } from '../../api/client.ts'
 import type { Flag, Json } from '../../api/types.ts'
 import { overviewAt } from '../../changes/lines.ts'
-import { type AskedUser, attributesOf } from '../../state/asked-user.ts'
+import { type AskedUser, parseAttributes } from '../../state/asked-user.ts'
 import { texts } from '../../texts.ts'
 
 const t = texts.user
@@ -33,16 +33,16 @@ interface Place {
 }
 
 /** Evaluates flags for a user, without counting the evaluations. */
-export async function resultsFor(
+export async function evaluateForUser(
   user: AskedUser,
   keys: readonly string[],
   place: Place,
 ): Promise<ReadonlyMap<string, UserResult>> {
-  const context = { ...attributesOf(user), targetingKey: user.key }
+  const context = { ...parseAttributes(user), targetingKey: user.key }
   const found = new Map<string, UserResult>()
   for (let from = 0; from < keys.length; from += batchMax) {
     const batch = keys.slice(from, from + batchMax)
-    const { body } = await ask<{ readonly results: readonly UserResult[] }>('/evaluate/batch', {
+    const { body } = await callApi<{ readonly results: readonly UserResult[] }>('/evaluate/batch', {
       method: 'POST',
       query: { ...place, explain: 'true' },
       body: { requests: batch.map((flagKey) => ({ flagKey, context })) },
@@ -57,7 +57,7 @@ export async function resultsFor(
  * Returns 2 if the user gets something else than before, 1 if the flag is new, and 0 for the same result. A new flag
  * changes nothing while it serves the off variation.
  */
-export function differenceOf(flag: Flag, now: UserResult, before: UserResult | undefined): 0 | 1 | 2 {
+export function rankDifference(flag: Flag, now: UserResult, before: UserResult | undefined): 0 | 1 | 2 {
   if (before?.code === 'FLAG_NOT_FOUND') return now.variation === flag.offVariation ? 0 : 1
   // The audit log may not go back that far.
   if (!before || before.code !== undefined) return 0
@@ -65,7 +65,7 @@ export function differenceOf(flag: Flag, now: UserResult, before: UserResult | u
 }
 
 /** Names the deciding step: `Rule 2: country is one of DE, AT`, or `In the first 35%`. */
-export function reasonOf(flag: Flag, environment: string, result: UserResult): string {
+export function describeReason(flag: Flag, environment: string, result: UserResult): string {
   const { steps = [], reason = '', errorDetails, detail } = result
   if (detail ?? errorDetails) return detail ?? errorDetails ?? ''
   const unmet = steps.find(({ kind, outcome }) => kind === 'prerequisite' && outcome === false)
@@ -92,7 +92,7 @@ function shareWords(split: Step): string {
 }
 
 /** Returns the segments of the user that the flags refer to. */
-export function segmentsOf(results: Iterable<UserResult>): readonly string[] {
+export function listMatchedSegments(results: Iterable<UserResult>): readonly string[] {
   const names = new Set<string>()
   for (const { steps = [] } of results)
     for (const { kind, subject, outcome } of steps)

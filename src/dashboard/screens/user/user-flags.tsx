@@ -8,13 +8,13 @@ import { Table } from '../../components/item-table.tsx'
 import { useGrowing } from '../../components/use-growing.ts'
 import { ScopedLink } from '../../flags/scoped-link.tsx'
 import { Variation } from '../../flags/variation.tsx'
-import { wordsOf } from '../../frame/palette-hits.ts'
+import { buildSearchText } from '../../frame/palette-hits.ts'
 import { withScope } from '../../state/environment-names.ts'
 import { chooseEnvironment, flags, namespace } from '../../state/scope.ts'
 import { texts } from '../../texts.ts'
 import { flagPath } from '../paths.ts'
 import { findMissingAttributes } from './missing-attributes.ts'
-import { differenceOf, reasonOf, segmentsOf, type UserResult } from './results.ts'
+import { describeReason, listMatchedSegments, rankDifference, type UserResult } from './results.ts'
 
 const t = texts.user
 
@@ -49,13 +49,13 @@ interface UserFlagsProps {
 /** Lists the flags of a user, with those that differ first. */
 export function UserFlags({ found, onAdd }: UserFlagsProps) {
   const [filter, setFilter] = useState('')
-  const rows = rowsOf(found).filter(({ flag }) =>
-    `${flag.key} ${wordsOf(flag)}`.toLowerCase().includes(filter.trim().toLowerCase()),
+  const rows = buildRows(found).filter(({ flag }) =>
+    `${flag.key} ${buildSearchText(flag)}`.toLowerCase().includes(filter.trim().toLowerCase()),
   )
   const select = () => chooseEnvironment(found.environment)
   const { shown, end } = useGrowing(rows.length)
   const different = rows.filter(({ difference }) => difference > 0).length
-  const segments = segmentsOf(found.now.values())
+  const segments = listMatchedSegments(found.now.values())
   return (
     <>
       <MissingAttributes rows={rows} onAdd={onAdd} />
@@ -103,7 +103,7 @@ export function UserFlags({ found, onAdd }: UserFlagsProps) {
               ) : now.reason !== 'DISABLED' && isUniform(flag, found.environment, now) ? (
                 t.reasons.STATIC
               ) : (
-                reasonOf(flag, found.environment, now)
+                describeReason(flag, found.environment, now)
               ),
             [found.beforeLabel]: ({ missing, before, difference }) =>
               missing.length > 0 && difference === 0 ? (
@@ -187,12 +187,14 @@ function isUniform(flag: Flag, environment: string, { variation = '' }: UserResu
   )
 }
 
-function rowsOf({ now, before, given, environment }: Found): readonly Row[] {
+function buildRows({ now, before, given, environment }: Found): readonly Row[] {
   const rows = [...now].flatMap(([key, result]) => {
     const flag = flags.value.get(key)
     const then = before.get(key)
     const missing = flag && isUniform(flag, environment, result) ? [] : findMissingAttributes(key, now, given)
-    return flag ? [{ key, flag, missing, now: result, before: then, difference: differenceOf(flag, result, then) }] : []
+    return flag
+      ? [{ key, flag, missing, now: result, before: then, difference: rankDifference(flag, result, then) }]
+      : []
   })
   return rows.sort((a, b) => b.difference - a.difference || (a.key < b.key ? -1 : 1))
 }

@@ -2,16 +2,16 @@ import { useEffect, useState } from 'preact/hooks'
 import { useLocation } from 'preact-iso/router'
 import { clusterNow } from '../../../base/cluster-clock.ts'
 import { SelectField, TextField } from '../../components/fields.tsx'
-import { exactTime } from '../../components/format.ts'
+import { formatExactTime } from '../../components/format.ts'
 import { Screen } from '../../components/layout.tsx'
 import { Empty, ErrorMessage, Skeleton } from '../../components/states.tsx'
 import { UserFields } from '../../flags/user-fields.tsx'
-import { type AskedUser, attributesOf, rememberUser, userOf } from '../../state/asked-user.ts'
+import { type AskedUser, parseAttributes, recallUser, rememberUser } from '../../state/asked-user.ts'
 import { isLoaded } from '../../state/flags.ts'
 import { environment, environments, flags, namespace } from '../../state/scope.ts'
 import { texts } from '../../texts.ts'
 import { userPath } from '../paths.ts'
-import { resultsFor } from './results.ts'
+import { evaluateForUser } from './results.ts'
 import { type Found, UserFlags } from './user-flags.tsx'
 
 const t = texts.user
@@ -30,14 +30,14 @@ interface Question {
 export function UserScreen() {
   const { query, route } = useLocation()
   const key = query.user ?? ''
-  const [question, setQuestion] = useState<Question>({ user: userOf(key), versus: '24', time: '' })
+  const [question, setQuestion] = useState<Question>({ user: recallUser(key), versus: '24', time: '' })
   const [asked, setAsked] = useState<Question>()
   const { user, versus, time } = question
   const change = (next: Partial<Question>) => setQuestion({ ...question, ...next })
   // A link or the search names the user.
   useEffect(() => {
     if (key === (asked ?? question).user.key && (asked || key === '')) return
-    const linked = { ...question, user: userOf(key) }
+    const linked = { ...question, user: recallUser(key) }
     setQuestion(linked)
     setAsked(key === '' ? undefined : linked)
   }, [key])
@@ -50,8 +50,8 @@ export function UserScreen() {
   }
   function changeUser(next: AskedUser): void {
     // One customer's attributes would give a wrong answer for the next.
-    const isLeftOver = next.key !== user.key && user.attributes === userOf(user.key).attributes
-    change({ user: isLeftOver ? userOf(next.key) : next })
+    const isLeftOver = next.key !== user.key && user.attributes === recallUser(user.key).attributes
+    change({ user: isLeftOver ? recallUser(next.key) : next })
   }
   return (
     <Screen heading={texts.screens.user} head={<span class="quiet">{t.question}</span>}>
@@ -124,15 +124,15 @@ async function look(asked: Question, namespace: string, environment: string): Pr
   const atMs = versus === 'time' ? Date.parse(time) : clusterNow() - Number(versus) * hourMs
   const other = isPlace ? { environment: versus.slice(1) } : { environment, at: new Date(atMs).toISOString() }
   const [now, before] = await Promise.all([
-    resultsFor(user, keys, { namespace, environment }),
-    resultsFor(user, keys, { namespace, ...other }),
+    evaluateForUser(user, keys, { namespace, environment }),
+    evaluateForUser(user, keys, { namespace, ...other }),
   ])
   rememberUser(user)
   return {
     environment,
-    given: Object.keys(attributesOf(user)),
+    given: Object.keys(parseAttributes(user)),
     now,
     before,
-    beforeLabel: isPlace ? versus.slice(1) : exactTime(atMs),
+    beforeLabel: isPlace ? versus.slice(1) : formatExactTime(atMs),
   }
 }

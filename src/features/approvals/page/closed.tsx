@@ -1,6 +1,6 @@
 import type { Audit, AuditEntry } from '../../../dashboard/api/types.ts'
 import { Button } from '../../../dashboard/components/button.tsx'
-import { exactTime } from '../../../dashboard/components/format.ts'
+import { formatExactTime } from '../../../dashboard/components/format.ts'
 import { Card } from '../../../dashboard/components/layout.tsx'
 import { Empty, NotLoaded, Skeleton } from '../../../dashboard/components/states.tsx'
 import { Entry } from '../../../dashboard/flags/entry.tsx'
@@ -35,7 +35,7 @@ export function ClosedProposal({ id }: { readonly id: string }) {
     <div class="two">
       {state === 'applied' ? <Applied entry={last} /> : <div />}
       <Card
-        heading={t.closedAt(t.states[state], exactTime(last.at))}
+        heading={t.closedAt(t.states[state], formatExactTime(last.at))}
         head={
           <>
             <span class="grow" />

@@ -1,7 +1,7 @@
 import { useRef, useState } from 'preact/hooks'
 import { useLocation } from 'preact-iso/router'
 import { findEditConflicts, mergeEdits } from '../../../authoring/edits/merge-edits.ts'
-import { ask } from '../../../dashboard/api/client.ts'
+import { callApi } from '../../../dashboard/api/client.ts'
 import type { Flag, Proposal } from '../../../dashboard/api/types.ts'
 import { Button } from '../../../dashboard/components/button.tsx'
 import { Card } from '../../../dashboard/components/layout.tsx'
@@ -11,7 +11,14 @@ import { Ago } from '../../../dashboard/components/time.tsx'
 import { flagPath } from '../../../dashboard/screens/paths.ts'
 import { protections } from '../../../dashboard/state/approvals.ts'
 import { setDraft } from '../../../dashboard/state/drafts.ts'
-import { chooseEnvironment, flags, isProduction, may, namespace, self } from '../../../dashboard/state/scope.ts'
+import {
+  chooseEnvironment,
+  flags,
+  hasPermission,
+  isProduction,
+  namespace,
+  self,
+} from '../../../dashboard/state/scope.ts'
 import { showProblem } from '../../../dashboard/state/toast.ts'
 import { listEdits } from '../model/list-edits.ts'
 import { missingApprovals } from './proposed-change.tsx'
@@ -54,18 +61,18 @@ export function Decision({ proposal, isLate, refusal, onSend, onEmergency }: Dec
         {state === 'outdated' && <p>{t.outdated}</p>}
         {isPending && !mayDecide && <p class="quiet">{t.mayNot}</p>}
         {isPending && mayDecide && <OpinionForm proposal={proposal} isLate={isLate} onSend={onSend} />}
-        {isApplicable && may('write') && (
+        {isApplicable && hasPermission('write') && (
           <Button look="primary wide" onClick={() => onSend('apply')}>
             {t.apply}
           </Button>
         )}
         {(state === 'outdated' || (state === 'declined' && isOwn)) && <ProposeAgain proposal={proposal} />}
-        {(isOwn || may('admin')) && (
+        {(isOwn || hasPermission('admin')) && (
           <Button look="wide" onClick={() => onSend('')}>
             {t.withdraw}
           </Button>
         )}
-        {isPending && may('admin') && !(mayDecide && isLastApprover(proposal)) && (
+        {isPending && hasPermission('admin') && !(mayDecide && isLastApprover(proposal)) && (
           <details>
             <summary>{t.moreOptions}</summary>
             <Button look="danger wide" onClick={() => setEmergency(true)}>
@@ -77,7 +84,7 @@ export function Decision({ proposal, isLate, refusal, onSend, onEmergency }: Dec
           <ReasonDialog
             heading={t.emergency}
             action={t.applyNow}
-            isGrave
+            isDestructive
             needsReason
             onClose={() => setEmergency(false)}
             onGo={onEmergency}
@@ -174,8 +181,8 @@ function ProposeAgain({ proposal: { id, author, changes, environments } }: { rea
   if (!isOneFlag || change.namespace !== namespace.value) return null
   function withdraw(newId?: string): void {
     // Proposing the same change again returns the same proposal.
-    if (newId === id || !(author.id === self.value?.id || may('admin'))) return
-    ask(`/proposals/${id}`, { method: 'DELETE', warnings: 'toast' }).catch(showProblem)
+    if (newId === id || !(author.id === self.value?.id || hasPermission('admin'))) return
+    callApi(`/proposals/${id}`, { method: 'DELETE', warnings: 'toast' }).catch(showProblem)
   }
   return (
     <Button

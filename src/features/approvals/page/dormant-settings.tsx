@@ -1,5 +1,5 @@
 import type { Proposal } from '../../../dashboard/api/types.ts'
-import { type Difference, differences } from '../../../dashboard/changes/lines.ts'
+import { type Difference, listDifferences } from '../../../dashboard/changes/lines.ts'
 import { DifferenceList } from '../../../dashboard/flags/difference-list.tsx'
 import { texts } from '../../../dashboard/texts.ts'
 import { describeSegmentKey } from '../../../evaluation/model/override-keys.ts'
@@ -35,8 +35,8 @@ export function DormantSettings({ changes }: Pick<Proposal, 'changes'>) {
 
 function listDormant({ before, saved, after }: Proposal['changes'][number]): readonly Difference[] {
   if (!before || !saved || !after) return []
-  const edits = differences(saved, after)
-  return differences(before, after).filter(
+  const edits = listDifferences(saved, after)
+  return listDifferences(before, after).filter(
     ({ path, added, removed }) =>
       !edits.some((edit) => sameJson([edit.path, edit.added, edit.removed], [path, added, removed])),
   )

@@ -2,12 +2,12 @@ import { useEffect, useState } from 'preact/hooks'
 import { useRoute } from 'preact-iso/router'
 import { describeSchedule } from '../../../authoring/description/schedule-lines.ts'
 import { clusterNow } from '../../../base/cluster-clock.ts'
-import { ask, type Options, Problem } from '../../../dashboard/api/client.ts'
+import { callApi, type Options, Problem } from '../../../dashboard/api/client.ts'
 import type { Flag, Proposal } from '../../../dashboard/api/types.ts'
-import { issueWords } from '../../../dashboard/changes/issue-words.ts'
-import { differences } from '../../../dashboard/changes/lines.ts'
-import { servedWords } from '../../../dashboard/changes/served-words.ts'
-import { exactTime, now } from '../../../dashboard/components/format.ts'
+import { describeIssue } from '../../../dashboard/changes/issue-words.ts'
+import { listDifferences } from '../../../dashboard/changes/lines.ts'
+import { describeServed } from '../../../dashboard/changes/served-words.ts'
+import { formatExactTime, now } from '../../../dashboard/components/format.ts'
 import { Card } from '../../../dashboard/components/layout.tsx'
 import { ErrorMessage, Skeleton } from '../../../dashboard/components/states.tsx'
 import { Ago } from '../../../dashboard/components/time.tsx'
@@ -20,7 +20,7 @@ import { proposalsPath } from '../../../dashboard/screens/paths.ts'
 import { chooseNamespace } from '../../../dashboard/state/connection.ts'
 import { mesh } from '../../../dashboard/state/mesh.ts'
 import { flags, namespace } from '../../../dashboard/state/scope.ts'
-import { show } from '../../../dashboard/state/toast.ts'
+import { showToast } from '../../../dashboard/state/toast.ts'
 import { undoWrite } from '../../../dashboard/state/undo.ts'
 import { useMoveOn } from '../../../dashboard/state/use-navigation.ts'
 import { useResponse } from '../../../dashboard/state/use-response.ts'
@@ -50,11 +50,11 @@ export function ProposalScreen() {
     setRejection(undefined)
     try {
       if (action === '') {
-        await ask(path, { method: 'DELETE', warnings: 'toast' })
+        await callApi(path, { method: 'DELETE', warnings: 'toast' })
         return moveOn(proposalsPath)
       }
       const reviewed = proposal?.warnings
-      const { body } = await ask<Proposal>(`${path}/${action}`, {
+      const { body } = await callApi<Proposal>(`${path}/${action}`, {
         method: 'POST',
         reviewed,
         ...options,
@@ -89,7 +89,7 @@ export function ProposalScreen() {
             <Planned proposal={proposal} />
             {proposal.warnings?.map((warning) => (
               <p key={warning.message} class="note">
-                {issueWords(warning)}
+                {describeIssue(warning)}
               </p>
             ))}
             <Card heading={texts.impact.settings}>
@@ -97,7 +97,7 @@ export function ProposalScreen() {
                 {listEdits(proposal.changes).map((change) => (
                   <PlannedChange key={`${change.kind} ${change.namespace} ${change.key}`} change={change}>
                     {change.change === 'created' && (
-                      <DifferenceList differences={differences(null, change.after ?? null)} />
+                      <DifferenceList differences={listDifferences(null, change.after ?? null)} />
                     )}
                     {proposal.state === 'outdated' && <ChangedSince change={change} />}
                   </PlannedChange>
@@ -135,7 +135,7 @@ interface AddedStep {
 /** Returns the scheduled steps that a proposal adds in its protected environments. */
 function stepsOf(proposal: Proposal): readonly AddedStep[] {
   return changedFlags(proposal).flatMap(({ before, after, environment }) =>
-    addedStepsMs(before, after, environment).map((atMs) => ({ atMs, words: servedWords(after, environment, atMs) })),
+    addedStepsMs(before, after, environment).map((atMs) => ({ atMs, words: describeServed(after, environment, atMs) })),
   )
 }
 
@@ -156,7 +156,7 @@ function Planned({ proposal }: { readonly proposal: Proposal }) {
           <div class="body">
             <PlanList
               label={t.plan(after.key, environment)}
-              lines={describeSchedule(after, environment, { label: t.afterApproval, atMs: now.value }, exactTime)}
+              lines={describeSchedule(after, environment, { label: t.afterApproval, atMs: now.value }, formatExactTime)}
             />
           </div>
         </Card>
@@ -172,7 +172,7 @@ function ChangedSince({ change: { kind, namespace: at, key, before } }: { readon
   return (
     <>
       <p>{t.changedSince}</p>
-      <DifferenceList differences={differences(before, current)} />
+      <DifferenceList differences={listDifferences(before, current)} />
     </>
   )
 }
@@ -181,8 +181,9 @@ function ChangedSince({ change: { kind, namespace: at, key, before } }: { readon
 function showApplied({ changes, environments }: Proposal, version: string): void {
   const [change]: readonly PlannedOne[] = changes
   const after = change?.kind === 'flag' ? (change.after as Flag | undefined) : undefined
-  const words = after && environments.map(({ environment }) => servedWords(after, environment, clusterNow())).join('. ')
-  show({
+  const words =
+    after && environments.map(({ environment }) => describeServed(after, environment, clusterNow())).join('. ')
+  showToast({
     text: words || t.states.applied,
     undo: () => void undoWrite({ version }),
   })

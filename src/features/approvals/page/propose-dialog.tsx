@@ -1,9 +1,9 @@
 import { useState } from 'preact/hooks'
-import { ask, type RejectedWrite, rejectedWrite } from '../../../dashboard/api/client.ts'
+import { callApi, type RejectedWrite, rejectedWrite } from '../../../dashboard/api/client.ts'
 import { ReasonDialog } from '../../../dashboard/components/reason-dialog.tsx'
 import { ImpactPreview } from '../../../dashboard/flags/impact.tsx'
-import { may } from '../../../dashboard/state/scope.ts'
-import { show, showProblem } from '../../../dashboard/state/toast.ts'
+import { hasPermission } from '../../../dashboard/state/scope.ts'
+import { showProblem, showToast } from '../../../dashboard/state/toast.ts'
 import { showProposed } from '../../../dashboard/state/writes.ts'
 import { proposalTexts as t } from './texts.ts'
 
@@ -18,10 +18,10 @@ function Propose({ refused }: { readonly refused: RejectedWrite }) {
     const { path, options } = refused
     const query = { ...options.query, reason, [isEmergency ? 'emergency' : 'propose']: 'true' }
     try {
-      const { body } = await ask<{ readonly id: string }>(path, { ...options, query })
+      const { body } = await callApi<{ readonly id: string }>(path, { ...options, query })
       if (!isEmergency) return showProposed(body, options)
       options.onProposed?.()
-      show({ text: t.appliedNow })
+      showToast({ text: t.appliedNow })
     } catch (error) {
       showProblem(error)
     }
@@ -31,7 +31,7 @@ function Propose({ refused }: { readonly refused: RejectedWrite }) {
       heading={t.heading}
       text={t.text}
       action={isEmergency ? t.applyNow : t.propose}
-      isGrave={isEmergency}
+      isDestructive={isEmergency}
       given={String(refused.options.query?.reason ?? '')}
       needsReason={isEmergency}
       onClose={() => {
@@ -40,7 +40,7 @@ function Propose({ refused }: { readonly refused: RejectedWrite }) {
       onGo={(reason) => void repeat(reason)}
     >
       {!refused.path.startsWith('/environments') && <ImpactPreview path={refused.path} {...refused.options} />}
-      {may('admin') && (
+      {hasPermission('admin') && (
         <label class="check">
           <input
             type="checkbox"

@@ -1,6 +1,6 @@
 import type { Proposal } from '../../../dashboard/api/types.ts'
-import { differences } from '../../../dashboard/changes/lines.ts'
-import { stateWords } from '../../../dashboard/changes/served-words.ts'
+import { listDifferences } from '../../../dashboard/changes/lines.ts'
+import { describeState } from '../../../dashboard/changes/served-words.ts'
 import { now } from '../../../dashboard/components/format.ts'
 import { EnvironmentBadge } from '../../../dashboard/components/reason-dialog.tsx'
 import { NotLoaded } from '../../../dashboard/components/states.tsx'
@@ -20,13 +20,13 @@ export function ProposedChange({ proposal: { id, environments } }: { readonly pr
   const { body, problem } = useResponse<Proposal>(`/proposals/${id}`)
   const [change] = listEdits(body?.changes ?? [])
   if (!change) return <NotLoaded what="changes" problem={problem} />
-  const all = change.change === 'updated' ? differences(change.before ?? null, change.after ?? null) : []
+  const all = change.change === 'updated' ? listDifferences(change.before ?? null, change.after ?? null) : []
   // The first release in an environment also lists the settings that it inherits.
   const [first, ...more] = all.toSorted((a, b) => Number(!a.environment) - Number(!b.environment))
   const [flag] = changedFlags({ changes: [change], environments })
   const isRelease =
     flag && first?.name === 'enabled' && addedStepsMs(flag.before, flag.after, flag.environment).length > 0
-  const summary = isRelease ? stateWords(flag.after, flag.environment, now.value) : first?.summary
+  const summary = isRelease ? describeState(flag.after, flag.environment, now.value) : first?.summary
   return (
     <>
       <bdi>{summary ?? texts.import.changes[change.change]}</bdi>{' '}

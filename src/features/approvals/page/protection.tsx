@@ -1,13 +1,13 @@
 import { useEffect } from 'preact/hooks'
-import { ask, warningsOf } from '../../../dashboard/api/client.ts'
+import { callApi, readWarnings } from '../../../dashboard/api/client.ts'
 import { withWarnings } from '../../../dashboard/changes/issue-words.ts'
 import { SelectField } from '../../../dashboard/components/fields.tsx'
 import { Card } from '../../../dashboard/components/layout.tsx'
 import { EnvironmentBadge } from '../../../dashboard/components/reason-dialog.tsx'
 import { ErrorMessage } from '../../../dashboard/components/states.tsx'
-import { environments, may, namespace, namespaceOfSettings } from '../../../dashboard/state/scope.ts'
+import { environments, hasPermission, namespace, namespaceOfSettings } from '../../../dashboard/state/scope.ts'
 import { provider, readProvider } from '../../../dashboard/state/session.ts'
-import { show, showProblem } from '../../../dashboard/state/toast.ts'
+import { showProblem, showToast } from '../../../dashboard/state/toast.ts'
 import { useResponse } from '../../../dashboard/state/use-response.ts'
 import { taskTexts } from '../../../dashboard/texts/tasks.ts'
 import type { ProtectionList } from '../schemas.ts'
@@ -26,11 +26,11 @@ export function Protection() {
     const query = { namespace: namespaceOfSettings.peek() }
     try {
       const options = approvals === 0 ? { method: 'DELETE', query } : { method: 'PUT', query, body: { approvals } }
-      const response = await ask(path, { ...options, warnings: 'caller' })
-      show({
+      const response = await callApi(path, { ...options, warnings: 'caller' })
+      showToast({
         text: withWarnings(
           t.saved(query.namespace ? environment : taskTexts.environment.inAllNamespaces(environment)),
-          warningsOf(response),
+          readWarnings(response),
         ),
       })
     } catch (error) {
@@ -49,7 +49,7 @@ export function Protection() {
               key={name}
               label={<EnvironmentBadge name={name} />}
               aria-label={t.label(name)}
-              disabled={!may('admin')}
+              disabled={!hasPermission('admin')}
               value={count}
               onChoose={(text) => void set(name, Number(text))}
             >

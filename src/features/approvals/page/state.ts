@@ -1,10 +1,10 @@
 import { batch, computed, effect, signal } from '@preact/signals'
-import { ask, noteLoad, retryMsOf } from '../../../dashboard/api/client.ts'
+import { callApi, getRetryDelayMs, noteLoad } from '../../../dashboard/api/client.ts'
 import type { Proposal } from '../../../dashboard/api/types.ts'
 import { proposedCount, protections } from '../../../dashboard/state/approvals.ts'
 import { mesh } from '../../../dashboard/state/mesh.ts'
 import { namespace } from '../../../dashboard/state/scope.ts'
-import { stored } from '../../../dashboard/state/stored.ts'
+import { createStoredSignal } from '../../../dashboard/state/stored.ts'
 import type { ProposalList, ProtectionList } from '../schemas.ts'
 
 /** The changes in all namespaces that wait for approval, newest first, without definitions. Undefined until loaded. */
@@ -14,7 +14,7 @@ export const proposals = signal<readonly Proposal[] | undefined>(undefined)
  * Whether the mesh uses approvals. Starts with the response of the last visit, so that the menu does not move while the
  * page loads.
  */
-const usesApprovals = stored('flags.approvals', '')
+const usesApprovals = createStoredSignal('flags.approvals', '')
 export const hasApprovals = computed(() => usesApprovals.value !== '')
 
 const root = computed(() => mesh.value?.ruleset.root)
@@ -38,8 +38,8 @@ async function readApprovals(space: string): Promise<void> {
   const options = { query: { namespace: space } }
   try {
     const [held, open] = await Promise.all([
-      ask<ProtectionList>('/protections', options),
-      ask<ProposalList>('/proposals'),
+      callApi<ProtectionList>('/protections', options),
+      callApi<ProposalList>('/proposals'),
     ])
     if (!isWanted()) return
     shown = turn
@@ -52,7 +52,7 @@ async function readApprovals(space: string): Promise<void> {
   } catch (error) {
     if (isWanted()) noteLoad('proposals', error)
     // Without a response, reviewers would see no proposal.
-    const waitMs = retryMsOf(error)
+    const waitMs = getRetryDelayMs(error)
     if (waitMs !== undefined) setTimeout(() => turn < asked || readApprovals(space), waitMs)
   }
 }

@@ -5,7 +5,7 @@ import { TextField } from '../../../dashboard/components/fields.tsx'
 import { Card } from '../../../dashboard/components/layout.tsx'
 import { Suggestions } from '../../../dashboard/components/suggestions.tsx'
 import { root } from '../../../dashboard/root.ts'
-import { argument, single } from '../../../dashboard/screens/flag/snippets/snippet.ts'
+import { shellQuote, singleQuote } from '../../../dashboard/screens/flag/snippets/snippet.ts'
 import { environment, flags, namespace, self } from '../../../dashboard/state/scope.ts'
 import { experimentTexts } from './texts.ts'
 
@@ -19,9 +19,9 @@ export function EventCode({ event }: { readonly event: string }) {
   return (
     <Card heading={experimentTexts.sendHeading}>
       <div class="body stack">
-        <CodeBlock code={`flags.track(${single(event)}, { targetingKey: 'user-7' })`} />
+        <CodeBlock code={`flags.track(${singleQuote(event)}, { targetingKey: 'user-7' })`} />
         <CodeBlock
-          code={`curl -X POST ${argument(url)} ${key}-H 'content-type: application/json' \\\n  -d ${argument(body)}`}
+          code={`curl -X POST ${shellQuote(url)} ${key}-H 'content-type: application/json' \\\n  -d ${shellQuote(body)}`}
         />
       </div>
     </Card>

@@ -2,7 +2,7 @@ import { useState } from 'preact/hooks'
 import { findEditConflicts, mergeEdits, withPart } from '../../../authoring/edits/merge-edits.ts'
 import { measuredEventsMax } from '../../../base/limits.ts'
 import { isProduction } from '../../../base/production.ts'
-import { get, Problem, pathOf } from '../../../dashboard/api/client.ts'
+import { buildApiPath, get, Problem } from '../../../dashboard/api/client.ts'
 import type { Experiment, Flag, Weight } from '../../../dashboard/api/types.ts'
 import { Button, RemoveButton } from '../../../dashboard/components/button.tsx'
 import { SelectField } from '../../../dashboard/components/fields.tsx'
@@ -13,7 +13,7 @@ import { ErrorMessage } from '../../../dashboard/components/states.tsx'
 import { PatchPreview } from '../../../dashboard/flags/impact.tsx'
 import { MergeDialog } from '../../../dashboard/screens/flag/merge-dialog.tsx'
 import type { Draft } from '../../../dashboard/state/drafts.ts'
-import { environment, may } from '../../../dashboard/state/scope.ts'
+import { environment, hasPermission } from '../../../dashboard/state/scope.ts'
 import { showWritten } from '../../../dashboard/state/undo.ts'
 import { patchFlag } from '../../../dashboard/state/writes.ts'
 import { texts } from '../../../dashboard/texts.ts'
@@ -112,12 +112,12 @@ export function ExperimentForm({ flag, isStarting, canCancel, onEdit, onClose }:
               {splitError}
             </p>
           )}
-          {!splitError && may('write') && Object.keys(settings).length > 0 && (
+          {!splitError && hasPermission('write') && Object.keys(settings).length > 0 && (
             <PatchPreview patches={{ [flag.key]: settings }} />
           )}
           {others.length > 0 && <p class="note">{t.alsoRestarts(others)}</p>}
           {problem && <ErrorMessage problem={problem} />}
-          {may('write') && (
+          {hasPermission('write') && (
             <footer>
               {!isStarting && (
                 <Button look="danger" onClick={others.length > 0 ? () => setEnding(true) : end}>
@@ -139,7 +139,7 @@ export function ExperimentForm({ flag, isStarting, canCancel, onEdit, onClose }:
           text={t.alsoEnds(others)}
           action={t.endEverywhere}
           isInProduction={others.some(isProduction)}
-          isGrave
+          isDestructive
           hasNoReason
           onClose={() => setEnding(false)}
           onGo={end}
@@ -165,7 +165,7 @@ async function writeExperiment(edit: Draft, newest: Flag, settings: object): Pro
     if (!(error instanceof Problem && error.status === 412)) throw error
     // Someone may have just turned the flag off, so the user has to see the new impact first.
     if (Object.keys(settings).length > 0) throw error
-    return writeExperiment(edit, await get<Flag>(pathOf('flags', key), { namespace }), settings)
+    return writeExperiment(edit, await get<Flag>(buildApiPath('flags', key), { namespace }), settings)
   }
 }
 

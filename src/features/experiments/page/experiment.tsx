@@ -1,13 +1,13 @@
 import { useState } from 'preact/hooks'
-import { Problem, pathOf } from '../../../dashboard/api/client.ts'
+import { buildApiPath, Problem } from '../../../dashboard/api/client.ts'
 import type { Flag } from '../../../dashboard/api/types.ts'
 import { Button } from '../../../dashboard/components/button.tsx'
-import { count, now } from '../../../dashboard/components/format.ts'
+import { formatCount, now } from '../../../dashboard/components/format.ts'
 import { ErrorMessage } from '../../../dashboard/components/states.tsx'
 import { Ago } from '../../../dashboard/components/time.tsx'
 import { Variation } from '../../../dashboard/flags/variation.tsx'
 import { Panels } from '../../../dashboard/frame/panels.tsx'
-import { environment, may, namespace } from '../../../dashboard/state/scope.ts'
+import { environment, hasPermission, namespace } from '../../../dashboard/state/scope.ts'
 import { useResponse } from '../../../dashboard/state/use-response.ts'
 import { taskTexts } from '../../../dashboard/texts/tasks.ts'
 import { texts } from '../../../dashboard/texts.ts'
@@ -51,7 +51,7 @@ interface Report {
  */
 export function Experiment({ flag, isPart }: { readonly flag: Flag; readonly isPart?: boolean }) {
   const query = { namespace: namespace.value, environment: environment.value }
-  const path = `${pathOf('flags', flag.key)}/experiment`
+  const path = `${buildApiPath('flags', flag.key)}/experiment`
   const { body, problem } = useResponse<Report>(path, query, `${flag.version} ${Math.floor(now.value / minuteMs)}`)
   const [form, setForm] = useState<FormMode>()
   if (problem && !(problem instanceof Problem && problem.status === 404)) return <ErrorMessage problem={problem} />
@@ -111,10 +111,10 @@ function Findings({ flag, report: body, onOpen }: FindingsProps) {
         )}
         <div class="fields">
           <h2 class="finding grow">{event && winner ? winnerText(event, winner) : body.verdict}</h2>
-          {onOpen && may('write') && body.endedAt && (
+          {onOpen && hasPermission('write') && body.endedAt && (
             <Button onClick={() => onOpen('edit')}>{flag.experiment ? texts.edit : t.startAnother}</Button>
           )}
-          {onOpen && may('write') && !body.endedAt && (
+          {onOpen && hasPermission('write') && !body.endedAt && (
             <>
               {winner && <ServeWinner flag={flag} variation={winner.best.variation} isEarly={isYoung} />}
               {canStart && (
@@ -189,7 +189,7 @@ function Outcomes({ flag, event, control }: OutcomesProps) {
                 <Variation flag={flag} name={variation} />
               </td>
               <td class="num" data-label={t.people}>
-                {count(subjects)}
+                {formatCount(subjects)}
               </td>
               <td class="num" data-label={t.kinds[kind]}>
                 {estimateText(event, estimate)}

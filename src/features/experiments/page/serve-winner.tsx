@@ -5,7 +5,7 @@ import { ReasonDialog } from '../../../dashboard/components/reason-dialog.tsx'
 import { PatchPreview } from '../../../dashboard/flags/impact.tsx'
 import { inheritedText } from '../../../dashboard/flags/turn-on-dialog.tsx'
 import { protections } from '../../../dashboard/state/approvals.ts'
-import { environmentsServed } from '../../../dashboard/state/flip.ts'
+import { findFallthroughEnvironments } from '../../../dashboard/state/flip.ts'
 import { environment, isProduction } from '../../../dashboard/state/scope.ts'
 import { showProblem } from '../../../dashboard/state/toast.ts'
 import { showWritten } from '../../../dashboard/state/undo.ts'
@@ -27,7 +27,7 @@ export function ServeWinner({ flag, variation, isEarly }: ServeWinnerProps) {
   const [wantsToEnd, setEnding] = useState<boolean>()
   const others = listOtherEnvironments(flag)
   const name = environment.value
-  const affected = environmentsServed(flag, name, { variation })
+  const affected = findFallthroughEnvironments(flag, name, { variation })
   const production = affected.filter(isProduction)
   // By default, the experiment continues if production does not get the winner.
   const isEnding = wantsToEnd ?? others.filter(isProduction).every((one) => affected.includes(one))

@@ -2,7 +2,7 @@ import { useState } from 'preact/hooks'
 import { describeGuard } from '../../../authoring/description/guard-text.ts'
 import { capitalize } from '../../../authoring/description/words.ts'
 import { listMetricGuards } from '../../../authoring/releases/metric-guards.ts'
-import { pathOf } from '../../../dashboard/api/client.ts'
+import { buildApiPath } from '../../../dashboard/api/client.ts'
 import type { Flag, Guard, Rollout } from '../../../dashboard/api/types.ts'
 import { Button, RemoveButton } from '../../../dashboard/components/button.tsx'
 import { SelectField } from '../../../dashboard/components/fields.tsx'
@@ -12,7 +12,7 @@ import { ReasonDialog } from '../../../dashboard/components/reason-dialog.tsx'
 import { NotLoaded } from '../../../dashboard/components/states.tsx'
 import type { FlagProps } from '../../../dashboard/page-feature.ts'
 import { protections } from '../../../dashboard/state/approvals.ts'
-import { environment, may, namespace } from '../../../dashboard/state/scope.ts'
+import { environment, hasPermission, namespace } from '../../../dashboard/state/scope.ts'
 import { showProblem } from '../../../dashboard/state/toast.ts'
 import { showWritten } from '../../../dashboard/state/undo.ts'
 import { useResponse } from '../../../dashboard/state/use-response.ts'
@@ -32,7 +32,7 @@ import { badgeOf } from './use-guards.ts'
 export function AddGuard({ flag }: FlagProps) {
   const [isAdding, setAdding] = useState(false)
   const rollout = rolloutIn(flag, environment.value)
-  if (!rollout || !may('write')) return null
+  if (!rollout || !hasPermission('write')) return null
   return (
     <>
       <Button look="ghost" icon="plus" onClick={() => setAdding(true)}>
@@ -90,7 +90,7 @@ function Guards({ flag, canAdd }: FlagProps & { readonly canAdd?: boolean }) {
   const name = environment.value
   const rollout = rolloutIn(flag, name)
   const { body, problem } = useResponse<GuardsResponse>(
-    `${pathOf('flags', flag.key)}/guards`,
+    `${buildApiPath('flags', flag.key)}/guards`,
     { namespace: namespace.value, environment: name },
     // Only existing guards gather evidence.
     `${flag.version} ${rollout?.guards && now.value}`,
@@ -98,7 +98,7 @@ function Guards({ flag, canAdd }: FlagProps & { readonly canAdd?: boolean }) {
   const guards = rollout?.guards ?? []
   // The targeting tab already charts them with the release.
   const showsMetrics = canAdd && listMetricGuards(rollout).length > 0
-  if (!rollout || (guards.length === 0 && !showsMetrics && !may('write')))
+  if (!rollout || (guards.length === 0 && !showsMetrics && !hasPermission('write')))
     return <NotLoaded what="guards" problem={problem} />
   const isOn = servedIn(flag, name, now.value).enabled
   const findingsOf = ({ event, against }: Guard) =>
@@ -125,7 +125,7 @@ function Guards({ flag, canAdd }: FlagProps & { readonly canAdd?: boolean }) {
       {guards.map((guard) => (
         <div class="stat guard">
           <span>{capitalize(describeGuard(guard))}</span>
-          {may('write') && <RemoveButton label={t.remove(guard.event)} onClick={() => remove(guard)} />}
+          {hasPermission('write') && <RemoveButton label={t.remove(guard.event)} onClick={() => remove(guard)} />}
           {isOn ? (
             findingsOf(guard).map((finding) => <Finding finding={finding} warnings={body?.warnings ?? []} />)
           ) : (

@@ -1,5 +1,5 @@
 import type { ComponentChildren } from 'preact'
-import { exactTime } from '../../../dashboard/components/format.ts'
+import { formatExactTime } from '../../../dashboard/components/format.ts'
 
 export interface ChartLine {
   readonly group: 'served' | 'control' | 'limit'
@@ -29,8 +29,8 @@ export function LineChart({ lines, scale, times, children }: LineChartProps) {
         ))}
       </svg>
       <div class="rates-times" aria-hidden="true">
-        <span>{exactTime(times[0])}</span>
-        <span>{exactTime(times[1])}</span>
+        <span>{formatExactTime(times[0])}</span>
+        <span>{formatExactTime(times[1])}</span>
       </div>
     </figure>
   )

@@ -1,5 +1,5 @@
 import { capitalize } from '../../../authoring/description/words.ts'
-import { pathOf } from '../../../dashboard/api/client.ts'
+import { buildApiPath } from '../../../dashboard/api/client.ts'
 import { now } from '../../../dashboard/components/format.ts'
 import { NotLoaded } from '../../../dashboard/components/states.tsx'
 import type { FlagProps } from '../../../dashboard/page-feature.ts'
@@ -15,7 +15,7 @@ import { metricTexts as t } from './texts.ts'
 export function MetricCharts({ flag }: FlagProps) {
   const query = { namespace: namespace.value, environment: environment.value, history: 'true' }
   const { body, problem } = useResponse<GuardsResponse>(
-    `${pathOf('flags', flag.key)}/guards`,
+    `${buildApiPath('flags', flag.key)}/guards`,
     query,
     `${flag.version} ${now.value}`,
   )

@@ -1,6 +1,6 @@
 import { useEffect, useState } from 'preact/hooks'
 import { metricGuardsMax } from '../../../base/limits.ts'
-import { ask } from '../../../dashboard/api/client.ts'
+import { callApi } from '../../../dashboard/api/client.ts'
 import { Button } from '../../../dashboard/components/button.tsx'
 import { now } from '../../../dashboard/components/format.ts'
 import { namespace } from '../../../dashboard/state/scope.ts'
@@ -36,7 +36,7 @@ async function loadPreview(text: string): Promise<Preview> {
   if (typeof guard === 'string') return { refusal: guard }
   try {
     const options = { method: 'POST', query: { namespace: namespace.peek() }, body: guard, warnings: 'caller' } as const
-    const status = { ...guard, ...(await ask<MetricReading>('/guards/preview', options)).body }
+    const status = { ...guard, ...(await callApi<MetricReading>('/guards/preview', options)).body }
     return { status, ...reviewPreview(status) }
   } catch (error) {
     return { refusal: (error as Error).message }

@@ -1,4 +1,4 @@
-import { count } from '../../../dashboard/components/format.ts'
+import { formatCount } from '../../../dashboard/components/format.ts'
 import type { RateCurve, RatePoint } from '../model/rate-history.ts'
 import { LineChart } from './line-chart.tsx'
 import { progressTexts as t } from './texts.ts'
@@ -30,7 +30,7 @@ export function RateChart({ event, points }: RateCurve) {
       {groups.map((group) => (
         <span data-group={group}>
           <b>{formatRate(toRate(last[group]))}</b> {t.groups[group]}{' '}
-          <span class="quiet">{t.of(count(last[group].x), count(last[group].n))}</span>
+          <span class="quiet">{t.of(formatCount(last[group].x), formatCount(last[group].n))}</span>
         </span>
       ))}
     </LineChart>

@@ -1,13 +1,13 @@
 import { findRelease, sumPercentage } from '../../../authoring/releases/plan.ts'
 import { releaseState } from '../../../authoring/releases/states.ts'
-import { pathOf } from '../../../dashboard/api/client.ts'
+import { buildApiPath } from '../../../dashboard/api/client.ts'
 import { Button } from '../../../dashboard/components/button.tsx'
-import { exactTime, now, percent } from '../../../dashboard/components/format.ts'
+import { formatExactTime, now, percent } from '../../../dashboard/components/format.ts'
 import { NotLoaded } from '../../../dashboard/components/states.tsx'
 import { switchingOff } from '../../../dashboard/flags/switch.tsx'
 import type { FlagProps } from '../../../dashboard/page-feature.ts'
 import { Steps } from '../../../dashboard/screens/rollouts/running.tsx'
-import { environment, may, namespace } from '../../../dashboard/state/scope.ts'
+import { environment, hasPermission, namespace } from '../../../dashboard/state/scope.ts'
 import { useResponse } from '../../../dashboard/state/use-response.ts'
 import { texts } from '../../../dashboard/texts.ts'
 import type { Release, Rollout, Weight } from '../../../evaluation/model/model.ts'
@@ -43,7 +43,7 @@ function Progress({ flag, rollout, release }: FlagProps & ReleaseProps) {
   const name = environment.value
   const scope = { namespace: namespace.value, environment: name }
   const { body, problem } = useResponse<GuardsResponse>(
-    `${pathOf('flags', flag.key)}/guards`,
+    `${buildApiPath('flags', flag.key)}/guards`,
     scope,
     `${flag.version} ${now.value}`,
   )
@@ -66,7 +66,7 @@ function Progress({ flag, rollout, release }: FlagProps & ReleaseProps) {
         <span class="share">
           {running && <Steps running={running} />}
           {(state === 'paused' || state === 'stopped') && <Resume flag={flag} environment={name} />}
-          {running && may('write') && (
+          {running && hasPermission('write') && (
             <Button look="danger" onClick={() => (switchingOff.value = { flag, environment: name })}>
               {t.killSwitch}
             </Button>
@@ -76,10 +76,10 @@ function Progress({ flag, rollout, release }: FlagProps & ReleaseProps) {
       <Timeline rollout={rollout} release={release} tone={tones[shown]} />
       <p>
         {t.summaries[waiting ? 'running' : state](shareOf(weightsOf({ rollout }, now.value)))}{' '}
-        {running?.next?.at && !waiting && t.scheduled(shareOf(running.next.weights), exactTime(running.next.at))}
+        {running?.next?.at && !waiting && t.scheduled(shareOf(running.next.weights), formatExactTime(running.next.at))}
         {running?.next &&
           waiting &&
-          texts.rollouts.waiting(shareOf(running.next.weights), waitingText(waiting, now.value, exactTime))}
+          texts.rollouts.waiting(shareOf(running.next.weights), waitingText(waiting, now.value, formatExactTime))}
       </p>
       {silent && <p class="note">{releaseTexts.testEvent(silent.event)}</p>}
       <NotLoaded what="guards" problem={problem} />
@@ -116,7 +116,7 @@ function Timeline({ rollout, release: { variation, percentages }, tone }: Releas
   const current = sumPercentage(weightsOf({ rollout }, now.value), variation)
   const pending = pendingSteps(rollout, now.value).map(({ at, weights }) => ({
     percentage: sumPercentage(weights, variation),
-    note: at && exactTime(at),
+    note: at && formatExactTime(at),
   }))
   const planned = percentages
     .filter((percentage) => percentage > current)

@@ -7,7 +7,7 @@ import { clusterNow } from '../../../base/cluster-clock.ts'
 import type { Flag } from '../../../dashboard/api/types.ts'
 import { Button } from '../../../dashboard/components/button.tsx'
 import { SelectField, TextField } from '../../../dashboard/components/fields.tsx'
-import { exactTime, now } from '../../../dashboard/components/format.ts'
+import { formatExactTime, now } from '../../../dashboard/components/format.ts'
 import { ReasonDialog } from '../../../dashboard/components/reason-dialog.tsx'
 import { NotLoaded } from '../../../dashboard/components/states.tsx'
 import { PatchPreview } from '../../../dashboard/flags/impact.tsx'
@@ -17,7 +17,7 @@ import { inheritedText } from '../../../dashboard/flags/turn-on-dialog.tsx'
 import { Unsaved } from '../../../dashboard/flags/unsaved.tsx'
 import type { FlagProps } from '../../../dashboard/page-feature.ts'
 import { needsApproval } from '../../../dashboard/state/approvals.ts'
-import { environments, isProduction, may, environment as selected } from '../../../dashboard/state/scope.ts'
+import { environments, hasPermission, isProduction, environment as selected } from '../../../dashboard/state/scope.ts'
 import { showProblem } from '../../../dashboard/state/toast.ts'
 import { showWritten } from '../../../dashboard/state/undo.ts'
 import { unlessForbidden, useAudit } from '../../../dashboard/state/use-response.ts'
@@ -68,7 +68,7 @@ interface ReleaseProps {
 
 function ReleaseButton({ label, ...release }: ReleaseProps & { readonly label: string }) {
   const [isOpen, setOpen] = useState(false)
-  if (!may('write')) return null
+  if (!hasPermission('write')) return null
   return (
     <>
       <Button onClick={() => setOpen(true)}>{label}</Button>
@@ -178,7 +178,7 @@ function ReleaseDialog({ flag, environment, onClose }: ReleaseProps & { readonly
       <MetricFields conditions={conditions} previews={previews} onChange={setConditions} />
       {previewed && <PatchPreview patches={{ [flag.key]: previewed }} isBrief />}
       {isValid ? (
-        <PlanList label={t.plan} lines={planLines(plan.flag, environment, now.value, exactTime)} />
+        <PlanList label={t.plan} lines={planLines(plan.flag, environment, now.value, formatExactTime)} />
       ) : (
         <p class="err" role="alert">
           {plan}

@@ -1,5 +1,5 @@
 import { useMemo } from 'preact/hooks'
-import { exactTime, now } from '../../../dashboard/components/format.ts'
+import { formatExactTime, now } from '../../../dashboard/components/format.ts'
 import type { GuardBadge, UseGuards } from '../../../dashboard/page-feature.ts'
 import { flags, namespace } from '../../../dashboard/state/scope.ts'
 import { useResponse } from '../../../dashboard/state/use-response.ts'
@@ -15,7 +15,7 @@ export const useGuards: UseGuards = (environment) => {
   const { body, problem } = useResponse<{ readonly rollouts: readonly GuardedRollout[] }>('/guards', query, version)
   const evidence = body?.rollouts.map(({ key, guards, warnings, waiting }) => {
     const badges = guards.map((finding) => badgeOf(finding, warnings, findingName(finding, guards)))
-    return [key, { badges, waiting: waiting && waitingText(waiting, now.value, exactTime) }] as const
+    return [key, { badges, waiting: waiting && waitingText(waiting, now.value, formatExactTime) }] as const
   })
   return { body: evidence && new Map(evidence), problem }
 }

@@ -1,7 +1,7 @@
 import { useState } from 'preact/hooks'
 import { type Role, roles } from '../../../base/roles.ts'
 import { parseList } from '../../../base/text/list-text.ts'
-import { ask } from '../../../dashboard/api/client.ts'
+import { callApi } from '../../../dashboard/api/client.ts'
 import { SelectField, TextField } from '../../../dashboard/components/fields.tsx'
 import { FormDialog } from '../../../dashboard/components/form-dialog.tsx'
 import { ItemTable } from '../../../dashboard/components/item-table.tsx'
@@ -9,8 +9,8 @@ import { ListScreen } from '../../../dashboard/components/list-screen.tsx'
 import { ReasonDialog } from '../../../dashboard/components/reason-dialog.tsx'
 import { ErrorMessage } from '../../../dashboard/components/states.tsx'
 import { Ago } from '../../../dashboard/components/time.tsx'
-import { roleText, scopeText } from '../../../dashboard/screens/keys/keys.tsx'
-import { show, showProblem } from '../../../dashboard/state/toast.ts'
+import { formatRole, formatScope } from '../../../dashboard/screens/keys/keys.tsx'
+import { showProblem, showToast } from '../../../dashboard/state/toast.ts'
 import { useResponse } from '../../../dashboard/state/use-response.ts'
 import { texts } from '../../../dashboard/texts.ts'
 import type { ListedGrant as Grant, PeopleList } from '../grant-schemas.ts'
@@ -35,7 +35,7 @@ function NewGrant({ onClose }: { readonly onClose: () => void }) {
       namespaces: names('namespaces'),
       environments: names('environments'),
     }
-    await ask('/grants', { method: 'POST', body, warnings: 'toast' })
+    await callApi('/grants', { method: 'POST', body, warnings: 'toast' })
     onClose()
   }
   return (
@@ -102,8 +102,8 @@ function AccessAndPeople({ items, onRemove }: GrantTableProps) {
               {nameOf(grant)} {grant.issuer && <span class="quiet">{grant.issuer}</span>}
             </>
           ),
-          [texts.apiKeys.role]: roleText,
-          [texts.apiKeys.sees]: scopeText,
+          [texts.apiKeys.role]: formatRole,
+          [texts.apiKeys.sees]: formatScope,
           [texts.apiKeys.made]: ({ createdAt, createdBy }) => <Ago at={createdAt} by={createdBy} />,
         }}
         action={{ label: t.remove, name: nameOf, onClick: onRemove }}
@@ -121,8 +121,8 @@ function People({ grants }: { readonly grants: readonly Grant[] }) {
   const [ending, setEnding] = useState<Person>()
   async function end({ id, name }: Person, reason: string): Promise<void> {
     try {
-      await ask(`/sessions/${encodeURIComponent(id)}`, { method: 'DELETE', query: { reason }, warnings: 'toast' })
-      show({ text: t.ended(name) })
+      await callApi(`/sessions/${encodeURIComponent(id)}`, { method: 'DELETE', query: { reason }, warnings: 'toast' })
+      showToast({ text: t.ended(name) })
     } catch (error) {
       showProblem(error)
     }
@@ -154,7 +154,7 @@ function People({ grants }: { readonly grants: readonly Grant[] }) {
           heading={t.endHeading(ending.name)}
           text={t.endText}
           action={t.end}
-          isGrave
+          isDestructive
           onClose={() => setEnding(undefined)}
           onGo={(reason) => void end(ending, reason)}
         />

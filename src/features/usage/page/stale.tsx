@@ -3,7 +3,7 @@ import { useState } from 'preact/hooks'
 import { clusterNow } from '../../../base/cluster-clock.ts'
 import { Button } from '../../../dashboard/components/button.tsx'
 import { Filter, FilterBar } from '../../../dashboard/components/filter-bar.tsx'
-import { ago, dayOf } from '../../../dashboard/components/format.ts'
+import { formatAgo, formatDay } from '../../../dashboard/components/format.ts'
 import { KeyLink } from '../../../dashboard/components/item-table.tsx'
 import { Screen } from '../../../dashboard/components/layout.tsx'
 import { Segmented } from '../../../dashboard/components/segmented.tsx'
@@ -13,7 +13,7 @@ import { useGrowing } from '../../../dashboard/components/use-growing.ts'
 import { DeleteFlags } from '../../../dashboard/flags/delete-flags.tsx'
 import { flagPath } from '../../../dashboard/screens/paths.ts'
 import { isLoaded } from '../../../dashboard/state/flags.ts'
-import { flags as existing, may } from '../../../dashboard/state/scope.ts'
+import { flags as existing, hasPermission } from '../../../dashboard/state/scope.ts'
 import { taskTexts } from '../../../dashboard/texts/tasks.ts'
 import { texts } from '../../../dashboard/texts.ts'
 import type { ListedFlag } from '../model/list-stale.ts'
@@ -42,7 +42,7 @@ export function StaleScreen() {
         <>
           <span class="quiet">{body && t.count(body.flags.length)}</span>
           <span class="grow" />
-          <Segmented label={texts.filters.period} options={spans} value={days} nameOf={t.days} onChoose={setDays} />
+          <Segmented label={texts.filters.period} options={spans} value={days} getLabel={t.days} onChoose={setDays} />
         </>
       }
     >
@@ -61,7 +61,7 @@ function None({ countedSince, days }: { readonly countedSince: string; readonly 
   return isKnown ? (
     <Empty icon="stale" heading={t.emptyHeading} text={t.emptyText(days)} />
   ) : (
-    <Empty icon="stale" heading={t.young} text={t.youngText(days, ago(sinceMs))} />
+    <Empty icon="stale" heading={t.young} text={t.youngText(days, formatAgo(sinceMs))} />
   )
 }
 
@@ -93,13 +93,13 @@ function StaleFlags({ flags, countedSince }: StaleFlagsProps) {
           <table class="stacked stale">
             <thead>
               <tr>
-                {may('write') && <SelectAll selection={selection} />}
+                {hasPermission('write') && <SelectAll selection={selection} />}
                 <th class="keyhead">{texts.flags.flag}</th>
                 <th>{t.why}</th>
                 <th>{t.lastAsked}</th>
                 <th>{texts.flags.owner}</th>
                 <th class="blockedhead">{t.blockedBy}</th>
-                {may('write') && (
+                {hasPermission('write') && (
                   <th class="num actionhead">
                     <span class="sr">{texts.actions}</span>
                   </th>
@@ -109,10 +109,10 @@ function StaleFlags({ flags, countedSince }: StaleFlagsProps) {
             <tbody>
               {rows.slice(0, shown).map((flag) => (
                 <tr key={flag.key}>
-                  {may('write') &&
+                  {hasPermission('write') &&
                     (flag.removable ? <SelectRow selection={selection} name={flag.key} /> : <td class="pick" />)}
                   <Cells flag={flag} countedSince={countedSince} />
-                  {may('write') && (
+                  {hasPermission('write') && (
                     <td class="num action">
                       {flag.removable && (
                         <Button aria-label={t.remove(flag.key)} onClick={() => setDeleted([flag.key])}>
@@ -149,7 +149,7 @@ function Cells({ flag, countedSince }: { readonly flag: ListedFlag; readonly cou
         {reasons.map((reason) => (reason === 'finished' ? t.finished : t.reasons[reason](variation))).join(', ')}
       </td>
       <td class="muted" data-label={t.lastAsked}>
-        {lastEvaluatedAt ? <LastEvaluation at={lastEvaluatedAt} /> : t.notSince(dayOf(new Date(countedSince)))}
+        {lastEvaluatedAt ? <LastEvaluation at={lastEvaluatedAt} /> : t.notSince(formatDay(new Date(countedSince)))}
       </td>
       <td class="muted" data-label={owner && texts.flags.owner}>
         {owner}

@@ -1,6 +1,6 @@
 import type { Audit, AuditEntry, Flag } from '../../../dashboard/api/types.ts'
-import { changeWords, differences } from '../../../dashboard/changes/lines.ts'
-import { clockTime, dayOf } from '../../../dashboard/components/format.ts'
+import { describeChange, listDifferences } from '../../../dashboard/changes/lines.ts'
+import { formatClockTime, formatDay } from '../../../dashboard/components/format.ts'
 import { NotLoaded } from '../../../dashboard/components/states.tsx'
 import { flagPath } from '../../../dashboard/screens/paths.ts'
 import { environment } from '../../../dashboard/state/scope.ts'
@@ -50,11 +50,11 @@ export function UsageChanges({ flag, bars }: { readonly flag: Flag; readonly bar
 
 function isVisibleHere({ kind, before, after }: AuditEntry): boolean {
   if (kind !== 'flag') return false
-  return differences(before, after).some((one) => (one.environment ?? environment.value) === environment.value)
+  return listDifferences(before, after).some((one) => (one.environment ?? environment.value) === environment.value)
 }
 
 /** `12 Dec 14:02, jonas: Everyone else gets on instead of off` */
 function describe(entry: AuditEntry): string {
   const time = new Date(entry.at)
-  return `${dayOf(time)} ${clockTime(time)}, ${entry.actor.name}: ${changeWords(entry)}`
+  return `${formatDay(time)} ${formatClockTime(time)}, ${entry.actor.name}: ${describeChange(entry)}`
 }

@@ -1,7 +1,7 @@
 import { useState } from 'preact/hooks'
 import type { Flag } from '../../../dashboard/api/types.ts'
-import { clockTime, count, dayOf } from '../../../dashboard/components/format.ts'
-import { lookOf } from '../../../dashboard/flags/look.ts'
+import { formatClockTime, formatCount, formatDay } from '../../../dashboard/components/format.ts'
+import { pickVariationStyle } from '../../../dashboard/flags/look.ts'
 import { Variation } from '../../../dashboard/flags/variation.tsx'
 import { texts } from '../../../dashboard/texts.ts'
 import { usageTexts as t } from './texts.ts'
@@ -27,8 +27,8 @@ export function UsageChart({ flag, bars, isDaily }: ChartProps) {
   const width = 100 / bars.length
   const current = chosen ?? bars.length - 1
   const bar = bars[current] as Bar
-  const labelOf = ({ fromMs }: Bar) => (isDaily ? dayOf : clockTime)(new Date(fromMs))
-  const periodOf = (one: Bar) => (isDaily ? labelOf(one) : `${labelOf(one)} – ${clockTime(new Date(one.toMs))}`)
+  const labelOf = ({ fromMs }: Bar) => (isDaily ? formatDay : formatClockTime)(new Date(fromMs))
+  const periodOf = (one: Bar) => (isDaily ? labelOf(one) : `${labelOf(one)} – ${formatClockTime(new Date(one.toMs))}`)
   function onKey(event: KeyboardEvent): void {
     const next = { ArrowLeft: current - 1, ArrowRight: current + 1, Home: 0, End: bars.length - 1 }[event.key]
     if (next === undefined) return
@@ -39,7 +39,7 @@ export function UsageChart({ flag, bars, isDaily }: ChartProps) {
     <div class="chart">
       <UsageChanges flag={flag} bars={bars} />
       <div class="yaxis" aria-hidden="true">
-        <span>{count(max)}</span>
+        <span>{formatCount(max)}</span>
         <span>0</span>
       </div>
       <div
@@ -109,8 +109,8 @@ function placeOfTip(percent: number) {
 function linesOf({ total, counts }: Bar, names: readonly string[]) {
   const parts = names
     .filter((name) => counts.has(name))
-    .map((name) => ({ name: name || texts.none, text: count(counts.get(name) ?? 0) }))
-  return [{ name: t.total, text: count(total) }, ...parts]
+    .map((name) => ({ name: name || texts.none, text: formatCount(counts.get(name) ?? 0) }))
+  return [{ name: t.total, text: formatCount(total) }, ...parts]
 }
 
 /** Returns the parts of a bar from the bottom to the top. */
@@ -127,6 +127,6 @@ function stackOf({ counts }: Bar, names: readonly string[], max: number) {
 }
 
 function fillOf(flag: Flag, name: string): string {
-  const look = lookOf(flag, name)
+  const look = pickVariationStyle(flag, name)
   return look > 0 ? `url(#p${look})` : 'var(--text-3)'
 }

@@ -1,11 +1,11 @@
 import { useState } from 'preact/hooks'
-import { pathOf } from '../../../dashboard/api/client.ts'
+import { buildApiPath } from '../../../dashboard/api/client.ts'
 import type { Flag } from '../../../dashboard/api/types.ts'
-import { count, now } from '../../../dashboard/components/format.ts'
+import { formatCount, now } from '../../../dashboard/components/format.ts'
 import { Card } from '../../../dashboard/components/layout.tsx'
 import { Segmented } from '../../../dashboard/components/segmented.tsx'
 import { Empty, ErrorMessage } from '../../../dashboard/components/states.tsx'
-import { lookOf } from '../../../dashboard/flags/look.ts'
+import { pickVariationStyle } from '../../../dashboard/flags/look.ts'
 import { Variation } from '../../../dashboard/flags/variation.tsx'
 import { flagPath } from '../../../dashboard/screens/paths.ts'
 import { environment, namespace } from '../../../dashboard/state/scope.ts'
@@ -33,7 +33,7 @@ export function Usage({ flag }: { readonly flag: Flag }) {
   const boundaries = boundariesOf(hours, minute * minuteMs)
   const scope = { namespace: namespace.value, environment: environment.value }
   const query = { ...scope, from: new Date((boundaries[0] as number) + 1).toISOString(), by: 'hourAndVariation' }
-  const { body, problem } = useResponse<FlagUsage>(`${pathOf('flags', flag.key)}/usage`, query, minute)
+  const { body, problem } = useResponse<FlagUsage>(`${buildApiPath('flags', flag.key)}/usage`, query, minute)
   if (problem) return <ErrorMessage problem={problem} />
   if (!body) return <div class="card waiting" aria-busy="true" />
   const bars = barsOf(body.counts, boundaries)
@@ -50,7 +50,13 @@ export function Usage({ flag }: { readonly flag: Flag }) {
               </span>
             )}
             <span class="grow" />
-            <Segmented label={texts.filters.period} options={spans} value={hours} nameOf={t.span} onChoose={setHours} />
+            <Segmented
+              label={texts.filters.period}
+              options={spans}
+              value={hours}
+              getLabel={t.span}
+              onChoose={setHours}
+            />
           </>
         }
       >
@@ -94,11 +100,11 @@ function Variations({ flag, bars, total, clients }: VariationsProps) {
                   width={`${(part / total) * 100}%`}
                   height="10"
                   rx="2"
-                  fill={`url(#p${lookOf(flag, name) || 2})`}
+                  fill={`url(#p${pickVariationStyle(flag, name) || 2})`}
                 />
               </svg>
               <span class="num">
-                {Math.round((part / total) * 1_000) / 10}% · {count(part)}
+                {Math.round((part / total) * 1_000) / 10}% · {formatCount(part)}
               </span>
             </li>
           ))}

@@ -1,8 +1,8 @@
-import { pathOf } from '../../../dashboard/api/client.ts'
+import { buildApiPath } from '../../../dashboard/api/client.ts'
 import { now } from '../../../dashboard/components/format.ts'
 import type { UsageSource } from '../../../dashboard/page-feature.ts'
 import { namespace } from '../../../dashboard/state/scope.ts'
-import { type Asked, useResponse } from '../../../dashboard/state/use-response.ts'
+import { type ResponseState, useResponse } from '../../../dashboard/state/use-response.ts'
 import type { AllUsage, FlagUsage, StaleReport } from '../schemas.ts'
 
 const minuteMs = 60_000
@@ -22,10 +22,10 @@ export const useDay: UsageSource['useDay'] = (environment) => {
 }
 
 export const useFlagUsage: UsageSource['useFlagUsage'] = ({ namespace, key }, query, version) =>
-  useResponse<FlagUsage>(`${pathOf('flags', key)}/usage`, { namespace, ...query }, version)
+  useResponse<FlagUsage>(`${buildApiPath('flags', key)}/usage`, { namespace, ...query }, version)
 
 /** Returns the stale flags of the namespace. Updates every hour. */
-export function useStale(days: number): Asked<StaleReport> {
+export function useStale(days: number): ResponseState<StaleReport> {
   return useResponse<StaleReport>(
     '/reports/stale',
     { namespace: namespace.value, days },

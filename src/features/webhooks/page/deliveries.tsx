@@ -1,10 +1,10 @@
-import { ask } from '../../../dashboard/api/client.ts'
+import { callApi } from '../../../dashboard/api/client.ts'
 import { Button } from '../../../dashboard/components/button.tsx'
 import { Dialog } from '../../../dashboard/components/dialog.tsx'
 import { Table } from '../../../dashboard/components/item-table.tsx'
 import { ErrorMessage, Skeleton } from '../../../dashboard/components/states.tsx'
 import { Ago } from '../../../dashboard/components/time.tsx'
-import { show, showProblem } from '../../../dashboard/state/toast.ts'
+import { showProblem, showToast } from '../../../dashboard/state/toast.ts'
 import { useResponse } from '../../../dashboard/state/use-response.ts'
 import { texts } from '../../../dashboard/texts.ts'
 import type { DeliveriesResponse, SendResponse } from '../schemas.ts'
@@ -15,8 +15,8 @@ const t = webhookTexts
 /** Sends a message to the receiver, and shows its response. */
 export async function send(path: string): Promise<void> {
   try {
-    const { body } = await ask<SendResponse>(path, { method: 'POST', warnings: 'toast' })
-    show({ text: t.tested(body), isBad: !body.delivered })
+    const { body } = await callApi<SendResponse>(path, { method: 'POST', warnings: 'toast' })
+    showToast({ text: t.tested(body), isBad: !body.delivered })
   } catch (error) {
     showProblem(error)
   }

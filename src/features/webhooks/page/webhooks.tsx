@@ -1,9 +1,9 @@
 import { useState } from 'preact/hooks'
-import { ask } from '../../../dashboard/api/client.ts'
+import { callApi } from '../../../dashboard/api/client.ts'
 import { Button } from '../../../dashboard/components/button.tsx'
 import { SelectField, TextField } from '../../../dashboard/components/fields.tsx'
 import { FormDialog } from '../../../dashboard/components/form-dialog.tsx'
-import { clockTime } from '../../../dashboard/components/format.ts'
+import { formatClockTime } from '../../../dashboard/components/format.ts'
 import { Table } from '../../../dashboard/components/item-table.tsx'
 import { ListScreen } from '../../../dashboard/components/list-screen.tsx'
 import { SecretDialog } from '../../../dashboard/components/secret-dialog.tsx'
@@ -29,7 +29,7 @@ function NewWebhook({ onClose }: { readonly onClose: () => void }) {
       namespaces: readNames('namespaces'),
     }
     if (body.events.length === 0) throw new Error(t.noEvents)
-    setSecret((await ask<{ secret: string }>('/hooks', { method: 'POST', body, warnings: 'toast' })).body.secret)
+    setSecret((await callApi<{ secret: string }>('/hooks', { method: 'POST', body, warnings: 'toast' })).body.secret)
   }
   if (secret !== undefined) return <SecretDialog heading={t.secretHeading} secret={secret} onClose={onClose} />
   return (
@@ -61,7 +61,7 @@ function State({ hook: { disabledAt, lastDelivery: last } }: { readonly hook: Li
       <span class={last.delivered ? 'badge ok' : 'badge bad'}>{last.delivered ? t.active : t.failing}</span>{' '}
       <span class="quiet">
         {last.answer}, <Ago at={last.at} />
-        {last.nextAt && `, ${t.next(clockTime(new Date(last.nextAt)))}`}
+        {last.nextAt && `, ${t.next(formatClockTime(new Date(last.nextAt)))}`}
       </span>
     </>
   )

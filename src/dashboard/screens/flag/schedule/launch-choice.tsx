@@ -6,8 +6,8 @@ import { settingsIn } from '../../../../evaluation/model/effective-settings.ts'
 import type { Flag } from '../../../../evaluation/model/model.ts'
 import { servedIn } from '../../../../evaluation/model/served.ts'
 import { Button } from '../../../components/button.tsx'
-import { exactTime } from '../../../components/format.ts'
-import { type Draft, revise } from '../../../state/drafts.ts'
+import { formatExactTime } from '../../../components/format.ts'
+import { type Draft, updateDraft } from '../../../state/drafts.ts'
 import { texts } from '../../../texts.ts'
 
 const t = texts.schedule
@@ -46,9 +46,9 @@ export function findLaunchChoices({ base, mine }: Draft, environment: string): C
 export function LaunchChoice({ at, narrowed, early }: Choices) {
   return (
     <p class="note shared">
-      {t.launchesToAll(exactTime(at))}
-      <Button onClick={() => revise(early)}>{t.earlyAccess}</Button>
-      <Button onClick={() => revise(narrowed)}>{t.narrow}</Button>
+      {t.launchesToAll(formatExactTime(at))}
+      <Button onClick={() => updateDraft(early)}>{t.earlyAccess}</Button>
+      <Button onClick={() => updateDraft(narrowed)}>{t.narrow}</Button>
     </p>
   )
 }

@@ -2,10 +2,10 @@ import { describeSettings } from '../../../../authoring/description/settings-tex
 import { cancelChange, listChangeTimes } from '../../../../authoring/edits/schedule-change.ts'
 import type { Flag } from '../../../../evaluation/model/model.ts'
 import { RemoveButton } from '../../../components/button.tsx'
-import { exactTime, now } from '../../../components/format.ts'
+import { formatExactTime, now } from '../../../components/format.ts'
 import { Card } from '../../../components/layout.tsx'
-import { revise } from '../../../state/drafts.ts'
-import { environment, may } from '../../../state/scope.ts'
+import { updateDraft } from '../../../state/drafts.ts'
+import { environment, hasPermission } from '../../../state/scope.ts'
 import { texts } from '../../../texts.ts'
 
 const t = texts.schedule
@@ -20,12 +20,12 @@ export function ScheduleCard({ flag }: { readonly flag: Flag }) {
       <ul class="body steps">
         {times.map((atMs) => (
           <li key={atMs}>
-            <time dateTime={new Date(atMs).toISOString()}>{exactTime(atMs)}</time>
+            <time dateTime={new Date(atMs).toISOString()}>{formatExactTime(atMs)}</time>
             <b class="grow">{describeSettings(flag, name, atMs)}</b>
-            {may('write') && (
+            {hasPermission('write') && (
               <RemoveButton
-                label={t.cancel(exactTime(atMs))}
-                onClick={() => revise(cancelChange(flag, name, atMs) as Flag)}
+                label={t.cancel(formatExactTime(atMs))}
+                onClick={() => updateDraft(cancelChange(flag, name, atMs) as Flag)}
               />
             )}
           </li>

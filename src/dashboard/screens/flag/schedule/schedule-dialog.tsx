@@ -16,14 +16,14 @@ import { bucketsCount } from '../../../../evaluation/model/names.ts'
 import { offOf, rolloutIn, servedIn } from '../../../../evaluation/model/served.ts'
 import type { ListedStop } from '../../../../schemas/stops.ts'
 import { SelectField, TextField } from '../../../components/fields.tsx'
-import { exactTime } from '../../../components/format.ts'
+import { formatExactTime } from '../../../components/format.ts'
 import { PercentField } from '../../../components/percent-field.tsx'
 import { ReasonDialog } from '../../../components/reason-dialog.tsx'
 import { PatchPreview } from '../../../flags/impact.tsx'
 import { Stops } from '../../../flags/stops.tsx'
 import { inheritedText } from '../../../flags/turn-on-dialog.tsx'
 import { needsApproval } from '../../../state/approvals.ts'
-import { draft, listPatches, revise, saveDraft } from '../../../state/drafts.ts'
+import { draft, listPatches, saveDraft, updateDraft } from '../../../state/drafts.ts'
 import { environment, environments, flags } from '../../../state/scope.ts'
 import { showProblem } from '../../../state/toast.ts'
 import { showWritten } from '../../../state/undo.ts'
@@ -71,12 +71,12 @@ export function ScheduleDialog({ flag, onClose }: ScheduleDialogProps) {
 
   async function save(mine: Flag, reason: string): Promise<void> {
     // If the write fails, the change stays in the save bar.
-    revise(mine)
+    updateDraft(mine)
     await saveDraft({ base, mine }, reason)
     // A node drops a turn-on that a kill switch forbids, and only warns about it.
     const stored = flags.peek().get(flag.key) ?? mine
     if (audience !== 'off' && !servedIn(stored, name, Date.parse(time)).enabled) throw new Error(t.killed)
-    showWritten(t.done(flag.key, exactTime(time)))
+    showWritten(t.done(flag.key, formatExactTime(time)))
   }
   return (
     <ReasonDialog
@@ -102,7 +102,7 @@ export function ScheduleDialog({ flag, onClose }: ScheduleDialogProps) {
         <SelectField label={t.variation} value={variation} options={names} onChoose={setVariation} />
       )}
       {audience === 'percentage' && <SplitFields weights={split} onChange={setSplit} />}
-      {movedMs !== undefined && <p class="note">{t.postpones(exactTime(movedMs))}</p>}
+      {movedMs !== undefined && <p class="note">{t.postpones(formatExactTime(movedMs))}</p>}
       {isValid ? (
         <PatchPreview patches={listPatches({ base, mine: plan })} />
       ) : (

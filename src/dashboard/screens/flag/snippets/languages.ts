@@ -1,5 +1,5 @@
 import type { FlagType } from '../../../api/types.ts'
-import { call, double, type Snippet, type Use } from './snippet.ts'
+import { doubleQuote, fillTemplate, type Snippet, type SnippetParams } from './snippet.ts'
 
 const calls: Readonly<Record<FlagType, Readonly<Record<'python' | 'go' | 'java', string>>>> = {
   boolean: { python: 'is_enabled(KEY, USER)', go: 'flags.IsEnabled(KEY, USER)', java: 'isEnabled(KEY, USER)' },
@@ -14,9 +14,9 @@ const calls: Readonly<Record<FlagType, Readonly<Record<'python' | 'go' | 'java',
 
 const user = '{"targetingKey": "user-7"}'
 
-export function python({ url, urls, key, type, scope, isKeyed }: Use): Snippet {
-  const named = scope.map(([name, value]) => `${name}=${double(value)}`)
-  const options = [`urls=[${urls.map(double).join(', ')}]`, ...(isKeyed ? ['api_key="…"'] : []), ...named]
+export function python({ url, urls, key, type, scope, isKeyed }: SnippetParams): Snippet {
+  const named = scope.map(([name, value]) => `${name}=${doubleQuote(value)}`)
+  const options = [`urls=[${urls.map(doubleQuote).join(', ')}]`, ...(isKeyed ? ['api_key="…"'] : []), ...named]
   return {
     group: 'Flags client',
     name: 'Python',
@@ -25,13 +25,15 @@ export function python({ url, urls, key, type, scope, isKeyed }: Use): Snippet {
 
 flags = FlagsClient.connect(${options.join(', ')})
 
-value = flags.${call(calls[type].python, double(key), user)}`,
+value = flags.${fillTemplate(calls[type].python, doubleQuote(key), user)}`,
   }
 }
 
-export function go({ url, urls, key, type, scope, isKeyed }: Use): Snippet {
-  const named = scope.map(([name, value]) => `${name === 'namespace' ? 'Namespace' : 'Environment'}: ${double(value)}`)
-  const options = [`URLs: []string{${urls.map(double).join(', ')}}`, ...(isKeyed ? ['APIKey: "…"'] : []), ...named]
+export function go({ url, urls, key, type, scope, isKeyed }: SnippetParams): Snippet {
+  const named = scope.map(
+    ([name, value]) => `${name === 'namespace' ? 'Namespace' : 'Environment'}: ${doubleQuote(value)}`,
+  )
+  const options = [`URLs: []string{${urls.map(doubleQuote).join(', ')}}`, ...(isKeyed ? ['APIKey: "…"'] : []), ...named]
   return {
     group: 'Flags client',
     name: 'Go',
@@ -42,13 +44,13 @@ if err != nil {
 	panic(err)
 }
 
-value := ${call(calls[type].go, double(key), `flagsmesh.Context${user}`)}`,
+value := ${fillTemplate(calls[type].go, doubleQuote(key), `flagsmesh.Context${user}`)}`,
   }
 }
 
-export function java({ url, urls, key, type, scope, isKeyed }: Use): Snippet {
-  const named = scope.map(([name, value]) => `${name}(${double(value)})`)
-  const options = [`urls(${urls.map(double).join(', ')})`, ...(isKeyed ? ['apiKey("…")'] : []), ...named]
+export function java({ url, urls, key, type, scope, isKeyed }: SnippetParams): Snippet {
+  const named = scope.map(([name, value]) => `${name}(${doubleQuote(value)})`)
+  const options = [`urls(${urls.map(doubleQuote).join(', ')})`, ...(isKeyed ? ['apiKey("…")'] : []), ...named]
   return {
     group: 'Flags client',
     name: 'Java',
@@ -58,6 +60,6 @@ mvn -q -f flags-mesh-java install  # then depend on flagsmesh:flags-mesh`,
 import flagsmesh.FlagsClient;
 
 var flags = FlagsClient.builder().${options.join('.')}.connect();
-var value = flags.${call(calls[type].java, double(key), 'Context.of("user-7")')};`,
+var value = flags.${fillTemplate(calls[type].java, doubleQuote(key), 'Context.of("user-7")')};`,
   }
 }

@@ -1,5 +1,5 @@
 import type { FlagType } from '../../../api/types.ts'
-import { call, clientOptions, double, type Snippet, single, type Use } from './snippet.ts'
+import { clientOptions, doubleQuote, fillTemplate, type Snippet, type SnippetParams, singleQuote } from './snippet.ts'
 
 type Language = 'js' | 'react' | 'python' | 'go' | 'java' | 'dotnet' | 'ruby'
 
@@ -44,12 +44,12 @@ const calls: Readonly<Record<FlagType, Readonly<Record<Language, string>>>> = {
 }
 
 /** Examples for OpenFeature. `test/conformance/providers` runs the providers with a node. */
-export function openFeature(use: Use): readonly Snippet[] {
+export function openFeature(use: SnippetParams): readonly Snippet[] {
   const remote = [python, go, java, dotnet, ruby].map((snippetOf) => ({ ...snippetOf(use), asksOneAddress: true }))
   return [node(use), react(use), ...remote]
 }
 
-function node(use: Use): Snippet {
+function node(use: SnippetParams): Snippet {
   return {
     group: 'OpenFeature',
     name: 'Node.js',
@@ -59,12 +59,12 @@ import { FlagsMeshProvider } from 'flags-mesh-client/openfeature'
 
 await OpenFeature.setProviderAndWait(new FlagsMeshProvider(${clientOptions(use)}))
 
-const value = await OpenFeature.getClient().${call(calls[use.type].js, single(use.key), "{ targetingKey: 'user-7' }")}`,
+const value = await OpenFeature.getClient().${fillTemplate(calls[use.type].js, singleQuote(use.key), "{ targetingKey: 'user-7' }")}`,
   }
 }
 
-function react(use: Use): Snippet {
-  const hook = call(calls[use.type].react, single(use.key), '')
+function react(use: SnippetParams): Snippet {
+  const hook = fillTemplate(calls[use.type].react, singleQuote(use.key), '')
   return {
     group: 'OpenFeature',
     name: 'React',
@@ -90,8 +90,8 @@ export function App() {
   }
 }
 
-function python({ url, key, type, headers }: Use): Snippet {
-  const pairs = headers.map(([name, value]) => `"${name}": ${double(value)}`).join(', ')
+function python({ url, key, type, headers }: SnippetParams): Snippet {
+  const pairs = headers.map(([name, value]) => `"${name}": ${doubleQuote(value)}`).join(', ')
   const factory = headers.length > 0 ? `, headers_factory=lambda: {${pairs}}` : ''
   return {
     group: 'OpenFeature',
@@ -101,22 +101,23 @@ function python({ url, key, type, headers }: Use): Snippet {
 from openfeature.contrib.provider.ofrep import OFREPProvider
 from openfeature.evaluation_context import EvaluationContext
 
-api.set_provider(OFREPProvider(${double(url)}${factory}, timeout=1))
+api.set_provider(OFREPProvider(${doubleQuote(url)}${factory}, timeout=1))
 
-value = api.get_client().${call(calls[type].python, double(key), 'EvaluationContext("user-7")')}`,
+value = api.get_client().${fillTemplate(calls[type].python, doubleQuote(key), 'EvaluationContext("user-7")')}`,
   }
 }
 
-function go({ url, key, type, headers }: Use): Snippet {
+function go({ url, key, type, headers }: SnippetParams): Snippet {
   const options = headers.map(
-    ([name, value]) => `\n\tofrep.WithHeaderProvider(func() (string, string) { return "${name}", ${double(value)} }),`,
+    ([name, value]) =>
+      `\n\tofrep.WithHeaderProvider(func() (string, string) { return "${name}", ${doubleQuote(value)} }),`,
   )
   return {
     group: 'OpenFeature',
     name: 'Go',
     install: 'go get github.com/open-feature/go-sdk github.com/open-feature/go-sdk-contrib/providers/ofrep',
     code: `provider := ofrep.NewProvider(
-	${double(url)},${options.join('')}
+	${doubleQuote(url)},${options.join('')}
 	ofrep.WithTimeout(time.Second),
 )
 if err := openfeature.SetProviderAndWait(provider); err != nil {
@@ -124,31 +125,31 @@ if err := openfeature.SetProviderAndWait(provider); err != nil {
 }
 
 ctx, user := context.Background(), openfeature.NewEvaluationContext("user-7", nil)
-value := openfeature.NewClient("app").${call(calls[type].go, double(key), 'user')}`,
+value := openfeature.NewClient("app").${fillTemplate(calls[type].go, doubleQuote(key), 'user')}`,
   }
 }
 
-function java({ url, key, type, headers }: Use): Snippet {
-  const pairs = headers.map(([name, value]) => `\n        "${name}", ImmutableList.of(${double(value)})`).join(',')
+function java({ url, key, type, headers }: SnippetParams): Snippet {
+  const pairs = headers.map(([name, value]) => `\n        "${name}", ImmutableList.of(${doubleQuote(value)})`).join(',')
   const named = headers.length > 0 ? `\n    .headers(ImmutableMap.of(${pairs}))` : ''
   return {
     group: 'OpenFeature',
     name: 'Java',
     install: 'dev.openfeature:sdk:1.22.0\ndev.openfeature.contrib.providers:ofrep:0.0.1',
     code: `var options = OfrepProviderOptions.builder()
-    .baseUrl(${double(url)})${named}
+    .baseUrl(${doubleQuote(url)})${named}
     .connectTimeout(Duration.ofSeconds(2))
     .requestTimeout(Duration.ofSeconds(2))
     .build();
 OpenFeatureAPI.getInstance().setProviderAndWait(OfrepProvider.constructProvider(options));
 
 var value = OpenFeatureAPI.getInstance().getClient()
-    .${call(calls[type].java, double(key), 'new ImmutableContext("user-7")')};`,
+    .${fillTemplate(calls[type].java, doubleQuote(key), 'new ImmutableContext("user-7")')};`,
   }
 }
 
-function dotnet({ url, key, type, headers }: Use): Snippet {
-  const pairs = headers.map(([name, value]) => `["${name}"] = ${double(value)}`).join(', ')
+function dotnet({ url, key, type, headers }: SnippetParams): Snippet {
+  const pairs = headers.map(([name, value]) => `["${name}"] = ${doubleQuote(value)}`).join(', ')
   const named = headers.length > 0 ? `, Headers = { ${pairs} }` : ''
   return {
     group: 'OpenFeature',
@@ -159,16 +160,16 @@ using OpenFeature.Model;
 using OpenFeature.Providers.Ofrep;
 using OpenFeature.Providers.Ofrep.Configuration;
 
-var options = new OfrepOptions(${double(url)}) { Timeout = TimeSpan.FromSeconds(1)${named} };
+var options = new OfrepOptions(${doubleQuote(url)}) { Timeout = TimeSpan.FromSeconds(1)${named} };
 await Api.Instance.SetProviderAsync(new OfrepProvider(options));
 
 var user = EvaluationContext.Builder().SetTargetingKey("user-7").Build();
-var value = await Api.Instance.GetClient().${call(calls[type].dotnet, double(key), 'user')};`,
+var value = await Api.Instance.GetClient().${fillTemplate(calls[type].dotnet, doubleQuote(key), 'user')};`,
   }
 }
 
-function ruby({ url, key, type, headers }: Use): Snippet {
-  const pairs = headers.map(([name, value]) => `'${name}' => ${single(value)}`).join(', ')
+function ruby({ url, key, type, headers }: SnippetParams): Snippet {
+  const pairs = headers.map(([name, value]) => `'${name}' => ${singleQuote(value)}`).join(', ')
   const named = headers.length > 0 ? `,\n  headers: { ${pairs} }` : ''
   return {
     group: 'OpenFeature',
@@ -178,12 +179,12 @@ function ruby({ url, key, type, headers }: Use): Snippet {
 require 'openfeature/ofrep/provider'
 
 configuration = OpenFeature::OFREP::Configuration.new(
-  base_url: ${single(url)}${named},
+  base_url: ${singleQuote(url)}${named},
   timeout: 1
 )
 OpenFeature::SDK.configure { |sdk| sdk.set_provider(OpenFeature::OFREP::Provider.new(configuration: configuration)) }
 
 user = OpenFeature::SDK::EvaluationContext.new(targeting_key: 'user-7')
-value = OpenFeature::SDK.build_client.${call(calls[type].ruby, single(key), 'user')}`,
+value = OpenFeature::SDK.build_client.${fillTemplate(calls[type].ruby, singleQuote(key), 'user')}`,
   }
 }

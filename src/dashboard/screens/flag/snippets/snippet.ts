@@ -11,7 +11,7 @@ export interface Snippet {
 }
 
 /** The values to fill into a snippet. */
-export interface Use {
+export interface SnippetParams {
   readonly url: string
   /** `url` and those of the other nodes. Pages of another origin do not discover them. */
   readonly urls: readonly string[]
@@ -27,31 +27,31 @@ export interface Use {
 export type Header = readonly [name: string, value: string]
 
 /** Returns the options of our client and its OpenFeature providers. */
-export function clientOptions({ urls, scope, isKeyed }: Use): string {
-  const named = scope.map(([name, value]) => `${name}: ${single(value)}`)
+export function clientOptions({ urls, scope, isKeyed }: SnippetParams): string {
+  const named = scope.map(([name, value]) => `${name}: ${singleQuote(value)}`)
   return [
     '{',
-    [`urls: [${urls.map(single).join(', ')}]`, ...(isKeyed ? ["apiKey: '…'"] : []), ...named].join(', '),
+    [`urls: [${urls.map(singleQuote).join(', ')}]`, ...(isKeyed ? ["apiKey: '…'"] : []), ...named].join(', '),
     '}',
   ].join(' ')
 }
 
 /** Replaces KEY with the literal of the flag key, and USER with the expression of the context. */
-export function call(template: string, key: string, user: string): string {
+export function fillTemplate(template: string, key: string, user: string): string {
   return template.replace(/KEY|USER/g, (name) => (name === 'KEY' ? key : user))
 }
 
 /** Returns a string literal for Python, Go, Java or C#. */
-export function double(text: string): string {
+export function doubleQuote(text: string): string {
   return JSON.stringify(text)
 }
 
 /** Returns a string literal for JavaScript, Ruby or PHP. The last two would interpolate in double quotes. */
-export function single(text: string): string {
+export function singleQuote(text: string): string {
   return `'${text.replaceAll('\\', '\\\\').replaceAll("'", "\\'")}'`
 }
 
 /** Quotes a shell argument. */
-export function argument(text: string): string {
+export function shellQuote(text: string): string {
   return `'${text.replaceAll("'", `'\\''`)}'`
 }

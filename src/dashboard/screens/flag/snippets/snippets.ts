@@ -1,7 +1,15 @@
 import type { FlagType } from '../../../api/types.ts'
 import { go, java, python } from './languages.ts'
 import { openFeature } from './openfeature.ts'
-import { argument, call, clientOptions, type Header, type Snippet, single, type Use } from './snippet.ts'
+import {
+  clientOptions,
+  fillTemplate,
+  type Header,
+  type Snippet,
+  type SnippetParams,
+  shellQuote,
+  singleQuote,
+} from './snippet.ts'
 import { unleash } from './unleash.ts'
 
 interface Scope {
@@ -16,7 +24,7 @@ interface Scope {
 }
 
 /** Returns code examples by language, the recommended client first. */
-export function snippets({ otherUrls = [], namespace, environment, ...given }: Scope): readonly Snippet[] {
+export function buildSnippets({ otherUrls = [], namespace, environment, ...given }: Scope): readonly Snippet[] {
   const all: readonly Header[] = [
     ['namespace', namespace],
     ['environment', environment],
@@ -37,7 +45,7 @@ const calls: Readonly<Record<FlagType, string>> = {
   json: 'getValue(KEY, USER, {})',
 }
 
-function client(use: Use): readonly Snippet[] {
+function client(use: SnippetParams): readonly Snippet[] {
   const common = {
     group: 'Flags client',
     install: `curl -fO ${use.url}/client.tgz && npm install ./client.tgz`,
@@ -46,7 +54,7 @@ function client(use: Use): readonly Snippet[] {
 
 const flags = await FlagsClient.connect(${clientOptions(use)})
 `
-  const evaluate = `flags.${call(calls[use.type], single(use.key), "{ targetingKey: 'user-7' }")}`
+  const evaluate = `flags.${fillTemplate(calls[use.type], singleQuote(use.key), "{ targetingKey: 'user-7' }")}`
   return [
     { ...common, name: 'Node.js', code: `${connect}\nconst value = ${evaluate}` },
     {
@@ -57,9 +65,9 @@ const flags = await FlagsClient.connect(${clientOptions(use)})
   ]
 }
 
-function curl({ url, key, scope, headers }: Use): Snippet {
+function curl({ url, key, scope, headers }: SnippetParams): Snippet {
   const query = new URLSearchParams([['user_id', 'user-7'], ...scope.map(([name, value]) => [name, value])])
   const path = `/api/v1/flags/${encodeURIComponent(key)}/evaluate?${query}`
   const needed = headers.filter(([name]) => name === 'X-API-Key').map(([name, value]) => `-H '${name}: ${value}' `)
-  return { group: 'HTTP', name: 'curl', code: `curl ${needed.join('')}${argument(url + path)}` }
+  return { group: 'HTTP', name: 'curl', code: `curl ${needed.join('')}${shellQuote(url + path)}` }
 }

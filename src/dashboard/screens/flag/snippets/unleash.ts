@@ -1,16 +1,16 @@
-import { double, type Header, type Snippet, single, type Use } from './snippet.ts'
+import { doubleQuote, type Header, type Snippet, type SnippetParams, singleQuote } from './snippet.ts'
 
 /**
  * Examples for SDKs of Unleash, which evaluate `isEnabled` for flags with two values and `getVariant` for others.
  * `test/conformance/unleash` runs the SDKs with a node.
  */
-export function unleash({ url, key, type, headers }: Use): readonly Snippet[] {
+export function unleash({ url, key, type, headers }: SnippetParams): readonly Snippet[] {
   const isBoolean = type === 'boolean'
   const api = `${url}/api`
   const sent = headers.map(([name, value]): Header => [name === 'X-API-Key' ? 'Authorization' : name, value])
   const method = isBoolean ? 'isEnabled' : 'getVariant'
-  const js = sent.map(([name, value]) => `'${name}': ${single(value)}`).join(', ')
-  const python = sent.map(([name, value]) => `"${name}": ${double(value)}`).join(', ')
+  const js = sent.map(([name, value]) => `'${name}': ${singleQuote(value)}`).join(', ')
+  const python = sent.map(([name, value]) => `"${name}": ${doubleQuote(value)}`).join(', ')
   return [
     {
       group: 'Unleash',
@@ -19,11 +19,11 @@ export function unleash({ url, key, type, headers }: Use): readonly Snippet[] {
       code: `import { startUnleash } from 'unleash-client'
 
 const unleash = await startUnleash({
-  url: ${single(api)},
+  url: ${singleQuote(api)},
   appName: 'app',${js && `\n  customHeaders: { ${js} },`}
 })
 
-const value = unleash.${method}(${single(key)}, { userId: 'user-7' })`,
+const value = unleash.${method}(${singleQuote(key)}, { userId: 'user-7' })`,
     },
     {
       group: 'Unleash',
@@ -32,12 +32,12 @@ const value = unleash.${method}(${single(key)}, { userId: 'user-7' })`,
       code: `from UnleashClient import UnleashClient
 
 unleash = UnleashClient(
-    url=${double(api)},
+    url=${doubleQuote(api)},
     app_name="app",${python && `\n    custom_headers={${python}},`}
 )
 unleash.initialize_client()
 
-value = unleash.${isBoolean ? 'is_enabled' : 'get_variant'}(${double(key)}, {"userId": "user-7"})`,
+value = unleash.${isBoolean ? 'is_enabled' : 'get_variant'}(${doubleQuote(key)}, {"userId": "user-7"})`,
     },
     {
       group: 'Unleash',
@@ -48,11 +48,11 @@ use Unleash\\Client\\UnleashBuilder;
 
 $unleash = UnleashBuilder::create()
     ->withAppName('app')
-    ->withAppUrl(${single(api)})
-    ->withInstanceId('1')${sent.map(([name, value]) => `\n    ->withHeader('${name}', ${single(value)})`).join('')}
+    ->withAppUrl(${singleQuote(api)})
+    ->withInstanceId('1')${sent.map(([name, value]) => `\n    ->withHeader('${name}', ${singleQuote(value)})`).join('')}
     ->build();
 
-$value = $unleash->${method}(${single(key)}, new UnleashContext(currentUserId: 'user-7'));`,
+$value = $unleash->${method}(${singleQuote(key)}, new UnleashContext(currentUserId: 'user-7'));`,
     },
   ]
 }

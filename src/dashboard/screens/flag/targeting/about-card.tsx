@@ -8,9 +8,9 @@ import { Card } from '../../../components/layout.tsx'
 import { ListField } from '../../../components/list-field.tsx'
 import { Suggestions } from '../../../components/suggestions.tsx'
 import { TextInput } from '../../../components/text-input.tsx'
-import { setAbout } from '../../../state/drafts.ts'
-import { valuesOf } from '../../../state/flag-filter.ts'
-import { may } from '../../../state/scope.ts'
+import { setMetadata } from '../../../state/drafts.ts'
+import { listFilterOptions } from '../../../state/flag-filter.ts'
+import { hasPermission } from '../../../state/scope.ts'
 import { texts } from '../../../texts.ts'
 import { Lifecycle } from '../../flags/lifecycle.tsx'
 
@@ -24,7 +24,7 @@ export function AboutCard({ flag }: { readonly flag: Flag }) {
     <Card
       heading={t.heading}
       head={
-        may('write') &&
+        hasPermission('write') &&
         !isEditing && (
           <>
             <span class="grow" />
@@ -60,20 +60,20 @@ function isForPages({ availableTo }: Flag): boolean {
 
 function AboutForm({ flag }: { readonly flag: Flag }) {
   const { description = '', owner = '', tags = [], lifecycle = '', expectedUntil = '' } = flag
-  const setTags = (items: readonly string[]) => setAbout('tags', items.length === 0 ? undefined : items)
-  const otherTags = valuesOf((one) => one.tags ?? []).filter((tag) => !tags.includes(tag))
+  const setTags = (items: readonly string[]) => setMetadata('tags', items.length === 0 ? undefined : items)
+  const otherTags = listFilterOptions((one) => one.tags ?? []).filter((tag) => !tags.includes(tag))
   return (
     <div class="body form">
       <Words
         label={t.description}
         value={description}
-        onChange={(text) => setAbout('description', text || undefined)}
+        onChange={(text) => setMetadata('description', text || undefined)}
       />
       <Words
         label={t.owner}
         value={owner}
-        suggestions={valuesOf((one) => [one.owner])}
-        onChange={(text) => setAbout('owner', text || undefined)}
+        suggestions={listFilterOptions((one) => [one.owner])}
+        onChange={(text) => setMetadata('owner', text || undefined)}
       />
       <div class="fields">
         <ListField label={t.tags} items={tags} parse={parseList} format={formatList} onChange={setTags} />
@@ -98,7 +98,7 @@ function AboutForm({ flag }: { readonly flag: Flag }) {
         <SelectField
           label={t.lifecycle}
           value={lifecycle}
-          onChoose={(text) => setAbout('lifecycle', text || undefined)}
+          onChoose={(text) => setMetadata('lifecycle', text || undefined)}
         >
           <option value="">{texts.none}</option>
           {lifecycles.map((one) => (
@@ -110,7 +110,7 @@ function AboutForm({ flag }: { readonly flag: Flag }) {
           <TextInput
             type="date"
             value={expectedUntil.slice(0, 10)}
-            onChange={(date) => setAbout('expectedUntil', date === '' ? undefined : `${date}T00:00:00Z`)}
+            onChange={(date) => setMetadata('expectedUntil', date === '' ? undefined : `${date}T00:00:00Z`)}
           />
         </label>
         <SelectField
@@ -118,7 +118,7 @@ function AboutForm({ flag }: { readonly flag: Flag }) {
           label={t.availableTo}
           value={isForPages(flag) ? 'page' : 'server'}
           options={{ page: t.everywhere, server: t.servers }}
-          onChoose={(value) => setAbout('availableTo', value === 'page' ? undefined : ['server'])}
+          onChoose={(value) => setMetadata('availableTo', value === 'page' ? undefined : ['server'])}
         />
       </div>
     </div>

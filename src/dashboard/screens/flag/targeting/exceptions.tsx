@@ -34,7 +34,7 @@ interface ExceptionsProps {
 }
 
 /** Individual targets, which take precedence over rules. */
-export function Exceptions({ flag, overrides, isNew, onEmpty }: ExceptionsProps) {
+export function IndividualTargets({ flag, overrides, isNew, onEmpty }: ExceptionsProps) {
   const all = Object.entries(overrides).flatMap(([attribute, values]) =>
     Object.entries(values).map(([value, variation]): Exception => ({ attribute, values: [value], variation })),
   )
@@ -54,7 +54,11 @@ export function Exceptions({ flag, overrides, isNew, onEmpty }: ExceptionsProps)
       path="overrides"
       isNew={isNew}
       sentence={
-        all.length === 0 ? <span class="quiet">{s.blankTarget}</span> : <Sentence flag={flag} pieces={piecesOf(all)} />
+        all.length === 0 ? (
+          <span class="quiet">{s.blankTarget}</span>
+        ) : (
+          <Sentence flag={flag} pieces={describeTargets(all)} />
+        )
       }
       editor={<Editor flag={flag} all={rows} set={set} />}
     />
@@ -69,7 +73,7 @@ function toOverrides(rows: readonly Exception[]): Overrides {
 }
 
 /** Returns an individual target to start with. */
-export function firstException(flag: Flag, user: string = t.newUser): Overrides {
+export function createInitialTarget(flag: Flag, user: string = t.newUser): Overrides {
   return { targetingKey: { [user]: createBlank(flag).variation } }
 }
 
@@ -77,7 +81,7 @@ function createBlank(flag: Flag): Exception {
   return { attribute: 'targetingKey', values: [], variation: onOf(flag) || offOf(flag) }
 }
 
-function piecesOf(all: readonly Exception[]): readonly Piece[] {
+function describeTargets(all: readonly Exception[]): readonly Piece[] {
   const pieces = all.slice(0, namedMax).flatMap(({ attribute, values, variation }, index): readonly Piece[] => [
     { kind: 'word', text: index === 0 ? s.if : s.andIf },
     { kind: 'name', text: subjectName(attribute) },

@@ -11,7 +11,7 @@ import { servedIn } from '../../../../evaluation/model/served.ts'
 import type { Flag } from '../../../api/types.ts'
 import { SelectField, TextField } from '../../../components/fields.tsx'
 import { setPart } from '../../../state/drafts.ts'
-import { environment, may } from '../../../state/scope.ts'
+import { environment, hasPermission } from '../../../state/scope.ts'
 import { taskTexts } from '../../../texts/tasks.ts'
 
 const t = taskTexts.existingUsers
@@ -28,7 +28,8 @@ export function ExistingUsers({ flag, stored }: { readonly flag: Flag; readonly 
   const former = { flag, targeting: { ...targeting, rules }, weights }
   const held = new Set(targeting.rules?.map(({ id }) => id))
   const isAdded = rules.some((rule) => isForExisting(rule) && !held.has(rule.id))
-  if (!may('write') || !enabled || isAdded || !loseVariation(former, servedIn(flag, name, nowMs).weights)) return null
+  if (!hasPermission('write') || !enabled || isAdded || !loseVariation(former, servedIn(flag, name, nowMs).weights))
+    return null
   const add = () =>
     setPart('rules', rulesForExisting(former, isDated ? attribute : assignedAttribute, new Date(nowMs).toISOString()))
   return (

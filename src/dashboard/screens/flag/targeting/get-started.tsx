@@ -6,15 +6,15 @@ import { Card } from '../../../components/layout.tsx'
 import { NotLoaded } from '../../../components/states.tsx'
 import { useFeatures } from '../../../page-feature.ts'
 import { askedUsers } from '../../../state/asked-user.ts'
-import { environment, flags, may } from '../../../state/scope.ts'
-import { stored } from '../../../state/stored.ts'
+import { environment, flags, hasPermission } from '../../../state/scope.ts'
+import { createStoredSignal } from '../../../state/stored.ts'
 import { texts } from '../../../texts.ts'
 import { flagPath } from '../../paths.ts'
-import { firstException } from './exceptions.tsx'
+import { createInitialTarget } from './exceptions.tsx'
 import { setTargeting } from './set-targeting.ts'
 
 const t = texts.start
-const isHidden = stored('flags.started', '')
+const isHidden = createStoredSignal('flags.started', '')
 
 interface GetStartedProps {
   readonly flag: Flag
@@ -24,7 +24,7 @@ interface GetStartedProps {
 
 /** Shows the next steps after the first flag of a namespace, until the user hides them. */
 export function GetStarted({ flag, onPlan }: GetStartedProps) {
-  if (isHidden.value !== '' || flags.value.size !== 1 || !may('write')) return null
+  if (isHidden.value !== '' || flags.value.size !== 1 || !hasPermission('write')) return null
   return (
     <Card
       heading={t.heading}
@@ -44,7 +44,7 @@ export function GetStarted({ flag, onPlan }: GetStartedProps) {
           </a>
         </Step>
         <Step heading={t.tryIt} text={t.tryItText}>
-          <Button onClick={() => setTargeting(flag, 'overrides', firstException(flag, askedUsers.peek()[0]?.key))}>
+          <Button onClick={() => setTargeting(flag, 'overrides', createInitialTarget(flag, askedUsers.peek()[0]?.key))}>
             {t.addMe}
           </Button>
         </Step>

@@ -1,9 +1,9 @@
 import type { ComponentChildren } from 'preact'
 import { useLayoutEffect, useRef, useState } from 'preact/hooks'
 import { splitEnvironmentPath } from '../../../../authoring/description/part-labels.ts'
-import { issueWords } from '../../../changes/issue-words.ts'
+import { describeIssue } from '../../../changes/issue-words.ts'
 import { verdict } from '../../../state/drafts.ts'
-import { may } from '../../../state/scope.ts'
+import { hasPermission } from '../../../state/scope.ts'
 import { texts } from '../../../texts.ts'
 
 interface LineProps {
@@ -24,14 +24,14 @@ export function Line({ path, number, isLast, isNew = false, sentence, editor }: 
   useLayoutEffect(() => {
     if (isNew) fields.current?.querySelector<HTMLElement>('input, select')?.focus()
   }, [isNew])
-  const issues = issuesOf(path)
+  const issues = listPartIssues(path)
   return (
     <div class={`line${isLast ? ' default' : ''}${issues.length > 0 ? ' wrong' : ''}${isOpen ? ' open' : ''}`}>
       <button
         type="button"
         class="rule"
         aria-expanded={isOpen}
-        disabled={!may('write')}
+        disabled={!hasPermission('write')}
         onClick={() => setOpen(!isOpen)}
       >
         <span class="n">{number}</span>
@@ -51,12 +51,12 @@ export function Line({ path, number, isLast, isNew = false, sentence, editor }: 
 }
 
 /** Returns the errors and warnings for a part, such as `rules[1]`. */
-function issuesOf(part: string): readonly string[] {
+function listPartIssues(part: string): readonly string[] {
   const { problem, faults = [], warnings = [] } = verdict.value ?? {}
   const isHere = (path: string) => {
     const { rest: own } = splitEnvironmentPath(path)
     return own === part || own.startsWith(`${part}.`) || own.startsWith(`${part}[`)
   }
   const found = [...(problem?.faults ?? []), ...warnings, ...faults].filter(({ path }) => isHere(path))
-  return [...new Set(found.map(issueWords))]
+  return [...new Set(found.map(describeIssue))]
 }

@@ -4,12 +4,12 @@ import type { Flag } from '../../../api/types.ts'
 import { Button } from '../../../components/button.tsx'
 import { Panels } from '../../../frame/panels.tsx'
 import { setPart } from '../../../state/drafts.ts'
-import { environment, flags, may } from '../../../state/scope.ts'
+import { environment, flags, hasPermission } from '../../../state/scope.ts'
 import { taskTexts } from '../../../texts/tasks.ts'
 import { texts } from '../../../texts.ts'
 import { setHours } from '../schedule/weekly-hours.tsx'
 import { newWindow } from '../schedule/window-fields.tsx'
-import { firstPrerequisite } from './prerequisites.tsx'
+import { createInitialPrerequisite } from './prerequisites.tsx'
 
 interface MoreSettingsProps {
   readonly flag: Flag
@@ -22,7 +22,7 @@ interface MoreSettingsProps {
 
 /** Adds settings that the flag does not have in the selected environment. */
 export function MoreSettings({ flag, stored, onAdd, onPlan }: MoreSettingsProps) {
-  if (!may('write')) return null
+  if (!hasPermission('write')) return null
   const { targeting } = settingsIn(flag, environment.value)
   const { rules = [], prerequisites = [], overrides = {}, offVariation } = targeting
   const add = (name: string, change: () => void) => () => {
@@ -38,7 +38,7 @@ export function MoreSettings({ flag, stored, onAdd, onPlan }: MoreSettingsProps)
     prerequisites.length === 0 &&
       flags.value.size > 1 && {
         label: taskTexts.prerequisites.add,
-        run: add('prerequisites', () => setPart('prerequisites', [firstPrerequisite(flag)])),
+        run: add('prerequisites', () => setPart('prerequisites', [createInitialPrerequisite(flag)])),
       },
     Object.keys(overrides).length === 0 && {
       label: texts.targeting.addException,

@@ -39,12 +39,12 @@ export function Prerequisites({ flag, prerequisites, isNew }: PrerequisitesProps
   )
 }
 
-function variationsIn(key: string): readonly string[] {
+function listVariations(key: string): readonly string[] {
   return Object.keys(flags.value.get(key)?.variations ?? {})
 }
 
 function start(key: string): Prerequisite {
-  return { flag: key, variations: variationsIn(key).slice(0, 1) }
+  return { flag: key, variations: listVariations(key).slice(0, 1) }
 }
 
 function othersThan(flag: Flag): readonly string[] {
@@ -52,7 +52,7 @@ function othersThan(flag: Flag): readonly string[] {
 }
 
 /** Returns a prerequisite to start with: the first other flag. */
-export function firstPrerequisite(flag: Flag): Prerequisite {
+export function createInitialPrerequisite(flag: Flag): Prerequisite {
   return start(othersThan(flag)[0] ?? '')
 }
 
@@ -73,7 +73,7 @@ function Editor({ flag, all }: { readonly flag: Flag; readonly all: readonly Pre
           />
           <fieldset class="field grow">
             <legend>{t.variation}</legend>
-            {variationsIn(key).map((name) => (
+            {listVariations(key).map((name) => (
               <label class="check">
                 <input
                   type="checkbox"
@@ -91,7 +91,11 @@ function Editor({ flag, all }: { readonly flag: Flag; readonly all: readonly Pre
         </div>
       ))}
       <div class="actions">
-        <Button look="ghost" disabled={others.length === 0} onClick={() => set([...all, firstPrerequisite(flag)])}>
+        <Button
+          look="ghost"
+          disabled={others.length === 0}
+          onClick={() => set([...all, createInitialPrerequisite(flag)])}
+        >
           {t.add}
         </Button>
       </div>

@@ -9,7 +9,7 @@ import { now, percent } from '../../../components/format.ts'
 import { PercentField } from '../../../components/percent-field.tsx'
 import { Variation } from '../../../flags/variation.tsx'
 import { setPart } from '../../../state/drafts.ts'
-import { environment, may } from '../../../state/scope.ts'
+import { environment, hasPermission } from '../../../state/scope.ts'
 import { texts } from '../../../texts.ts'
 import { WhoMoves } from './who-moves.tsx'
 
@@ -30,7 +30,7 @@ export function RolloutSlider({ flag, stored }: SliderProps) {
   }, [isOpened])
   const isSplit = [flag, stored].some((one) => servedIn(one, environment.value, now.value).weights.length > 1)
   if (isSplit || isOpened) return <Slider flag={flag} stored={stored} />
-  if (!may('write')) return null
+  if (!hasPermission('write')) return null
   return (
     <div class="offers">
       <Button look="ghost open-slider" icon="rollouts" onClick={() => setOpened(true)}>
@@ -53,7 +53,8 @@ function Slider({ flag, stored }: SliderProps) {
   const low = Math.min(was, is)
   const high = Math.max(was, is)
   const main = onOf(flag)
-  const set = (next: number) => setPart('fallthrough', withShare(flag, next, coverageOf(stored) ?? coverageOf(flag)))
+  const set = (next: number) =>
+    setPart('fallthrough', withShare(flag, next, findCoverage(stored) ?? findCoverage(flag)))
   return (
     <div class={isOff ? 'body rollout idle' : 'body rollout'}>
       <p>
@@ -72,7 +73,7 @@ function Slider({ flag, stored }: SliderProps) {
           max="100"
           step="1"
           aria-label={t.label(main)}
-          disabled={!may('write')}
+          disabled={!hasPermission('write')}
           value={share / 100}
           onInput={(event) => set(event.currentTarget.valueAsNumber * 100)}
         />
@@ -85,7 +86,7 @@ function Slider({ flag, stored }: SliderProps) {
       <div class="ends">
         <span>0%</span>
         <label>
-          {t.exact} <PercentField value={share} disabled={!may('write')} onChange={set} /> %
+          {t.exact} <PercentField value={share} disabled={!hasPermission('write')} onChange={set} /> %
         </label>
         <span>100%</span>
       </div>
@@ -96,12 +97,12 @@ function Slider({ flag, stored }: SliderProps) {
 
 /** Filled circles keep their variation, hatched ones change, and empty ones are not included. */
 function People({ low, high }: { readonly low: number; readonly high: number }) {
-  const lookOf = (index: number) =>
+  const pickStyle = (index: number) =>
     index < Math.round(low / 100) ? 'stay' : index < Math.round(high / 100) ? 'go' : 'rest'
   return (
     <svg viewBox={`0 0 ${columns * 10} 24`} class="people" aria-hidden="true">
       {Array.from({ length: people }, (_, index) => (
-        <circle cx={Math.floor(index / 2) * 10 + 5} cy={(index % 2) * 12 + 6} r="3.8" class={lookOf(index)} />
+        <circle cx={Math.floor(index / 2) * 10 + 5} cy={(index % 2) * 12 + 6} r="3.8" class={pickStyle(index)} />
       ))}
     </svg>
   )
@@ -130,7 +131,7 @@ function withShare(flag: Flag, share: number, stored: number | undefined): Serve
   return typeof serve === 'string' ? held : serve
 }
 
-function coverageOf(flag: Flag): number | undefined {
+function findCoverage(flag: Flag): number | undefined {
   const { fallthrough } = settingsIn(flag, environment.value).targeting
   return fallthrough && 'rollout' in fallthrough ? fallthrough.rollout.coverage : undefined
 }

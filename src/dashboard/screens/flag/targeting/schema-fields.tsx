@@ -3,7 +3,7 @@ import { isObject } from '../../../../base/is-object.ts'
 import { parseTyped } from '../../../../evaluation/model/values/typed-values.ts'
 import { joinPath } from '../../../../evaluation/model/values/well-formed.ts'
 import type { Flag, Json } from '../../../api/types.ts'
-import { fieldIssue } from '../../../changes/issue-words.ts'
+import { describeFieldIssue } from '../../../changes/issue-words.ts'
 import { TextInput } from '../../../components/text-input.tsx'
 import { verdict } from '../../../state/drafts.ts'
 import { taskTexts } from '../../../texts/tasks.ts'
@@ -86,7 +86,7 @@ function SchemaFields({ path, schema: { properties, required }, value, onChange 
   )
 }
 
-function descriptionOf(schema: unknown): string | undefined {
+function readDescription(schema: unknown): string | undefined {
   return isObject(schema) && typeof schema.description === 'string' ? schema.description : undefined
 }
 
@@ -102,7 +102,7 @@ interface FieldProps {
 function Field({ path, name, schema, isRequired, value, onChange }: FieldProps) {
   const id = useId()
   const issue = verdict.value?.problem?.faults.find((one) => one.path === path)
-  const description = descriptionOf(schema)
+  const description = readDescription(schema)
   const { type, enum: named } = isObject(schema) ? schema : {}
   const choices: readonly unknown[] | undefined = Array.isArray(named)
     ? named
@@ -136,7 +136,7 @@ function Field({ path, name, schema, isRequired, value, onChange }: FieldProps) 
           onChange={(next) => onChange(next === '' ? undefined : readValue(next, type))}
         />
       )}
-      {issue && <small class="bad-t">{fieldIssue(issue)}</small>}
+      {issue && <small class="bad-t">{describeFieldIssue(issue)}</small>}
     </label>
   )
 }

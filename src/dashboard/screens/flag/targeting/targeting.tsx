@@ -15,7 +15,7 @@ import { Card } from '../../../components/layout.tsx'
 import { Sentence } from '../../../flags/sentence.tsx'
 import { Panels } from '../../../frame/panels.tsx'
 import { setPart, shown } from '../../../state/drafts.ts'
-import { environment, may } from '../../../state/scope.ts'
+import { environment, hasPermission } from '../../../state/scope.ts'
 import { texts } from '../../../texts.ts'
 import { RecentChanges } from '../history.tsx'
 import { ScheduleCard } from '../schedule/schedule-card.tsx'
@@ -23,7 +23,7 @@ import { ScheduleDialog } from '../schedule/schedule-dialog.tsx'
 import { WeeklyHours } from '../schedule/weekly-hours.tsx'
 import { AboutCard } from './about-card.tsx'
 import { blankCondition, isBlankCondition } from './condition-editor.tsx'
-import { Exceptions } from './exceptions.tsx'
+import { IndividualTargets } from './exceptions.tsx'
 import { ExistingUsers } from './existing-users.tsx'
 import { GetStarted } from './get-started.tsx'
 import { Line } from './line.tsx'
@@ -97,7 +97,7 @@ function Rules({ flag, stored, onPlan }: RulesProps) {
         <>
           <span class="quiet">{servedIn(flag, environment.value, now.value).enabled ? t.order : t.whenOn}</span>
           <span class="grow" />
-          {may('write') && (
+          {hasPermission('write') && (
             <Button look="ghost" icon="plus" onClick={add}>
               {t.addRule}
             </Button>
@@ -106,7 +106,7 @@ function Rules({ flag, stored, onPlan }: RulesProps) {
       }
     >
       <Prerequisites flag={flag} prerequisites={targeting.prerequisites ?? []} isNew={added === 'prerequisites'} />
-      <Exceptions
+      <IndividualTargets
         flag={flag}
         overrides={targeting.overrides ?? {}}
         isNew={added === 'overrides'}

@@ -7,10 +7,10 @@ import type { Flag, FlagType, Json } from '../../../api/types.ts'
 import { SelectField } from '../../../components/fields.tsx'
 import { JsonEditor } from '../../../components/json-editor.tsx'
 import { Card } from '../../../components/layout.tsx'
-import { type TypedVariation, typedVariations, variationsOf } from '../../../flags/typed-variations.ts'
+import { parseVariations, type TypedVariation, toTypedVariations } from '../../../flags/typed-variations.ts'
 import { VariationFields } from '../../../flags/variation-fields.tsx'
-import { revise, setAbout, setPart, shown } from '../../../state/drafts.ts'
-import { environment, environments, may } from '../../../state/scope.ts'
+import { setMetadata, setPart, shown, updateDraft } from '../../../state/drafts.ts'
+import { environment, environments, hasPermission } from '../../../state/scope.ts'
 import { taskTexts } from '../../../texts/tasks.ts'
 import { JsonField } from '../json-tab.tsx'
 import { hasFields, ValueForms } from './schema-fields.tsx'
@@ -22,7 +22,7 @@ export function VariationsCard({ flag }: { readonly flag: Flag }) {
   // Earlier releases stored `boolean` for any flag that was created without a type.
   const flagType = flag.type === 'boolean' ? inferType(flag.variations) : flag.type
   const [type, setType] = useState(flagType)
-  const [typed, setTyped] = useState(() => typedVariations(flagType, flag.variations))
+  const [typed, setTyped] = useState(() => toTypedVariations(flagType, flag.variations))
   const [isJson, setJson] = useState(false)
   // The rules only show the names of JSON values.
   const [startsOpen] = useState(flagType === 'json')
@@ -33,21 +33,22 @@ export function VariationsCard({ flag }: { readonly flag: Flag }) {
     if (sameJson(own.current, flag.variations) && type === flagType) return
     own.current = flag.variations
     setType(flagType)
-    setTyped(typedVariations(flagType, flag.variations))
+    setTyped(toTypedVariations(flagType, flag.variations))
   }, [flag.variations, flagType])
   function change(nextType: FlagType, next: readonly TypedVariation[]): void {
     setType(nextType)
     setTyped(next)
-    const variations = variationsOf(nextType, next)
+    const variations = parseVariations(nextType, next)
     const held = shown.peek()
     if (!variations || !held) return
     own.current = variations
-    revise({ ...held, type: nextType, variations })
+    updateDraft({ ...held, type: nextType, variations })
   }
-  const setValue = (name: string, value: Json) => revise({ ...flag, variations: { ...flag.variations, [name]: value } })
+  const setValue = (name: string, value: Json) =>
+    updateDraft({ ...flag, variations: { ...flag.variations, [name]: value } })
   const describe = (name: string) =>
     t.usedIn(environments.value.filter((one) => listServable(flag, one).includes(name)))
-  if (!may('write')) return flagType === 'json' ? <Values flag={flag} describe={describe} /> : null
+  if (!hasPermission('write')) return flagType === 'json' ? <Values flag={flag} describe={describe} /> : null
   const off = settingsIn(flag, environment.value).targeting.offVariation ?? ''
   return (
     <details class="card" open={startsOpen}>
@@ -85,7 +86,7 @@ export function VariationsCard({ flag }: { readonly flag: Flag }) {
             label={t.schema}
             value={flag.schema ?? {}}
             rows={4}
-            onChange={(next) => setAbout('schema', sameJson(next, {}) ? undefined : next)}
+            onChange={(next) => setMetadata('schema', sameJson(next, {}) ? undefined : next)}
           />
         )}
       </div>
@@ -98,7 +99,7 @@ function Values({ flag, describe }: { readonly flag: Flag; readonly describe: (n
   return (
     <Card heading={t.heading}>
       <div class="body variations">
-        {typedVariations(flag.type, flag.variations).map(({ name, text }) => (
+        {toTypedVariations(flag.type, flag.variations).map(({ name, text }) => (
           <div key={name} class="fields">
             <div class="field grow">
               <span>{name}</span>

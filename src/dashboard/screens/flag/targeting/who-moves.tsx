@@ -25,7 +25,7 @@ export function WhoMoves({ flag }: { readonly flag: Flag }) {
   }
   function ask(next: string): void {
     setText(next)
-    subjects.value = linesOf(next).slice(0, askedMax).map(contextOf)
+    subjects.value = splitLines(next).slice(0, askedMax).map(parseContext)
   }
   return (
     <details>
@@ -41,7 +41,7 @@ export function WhoMoves({ flag }: { readonly flag: Flag }) {
         />
       </label>
       {subjects.value.length > 0 && <p aria-live="polite">{summary()}</p>}
-      {linesOf(text).length > askedMax && <p class="note">{t.onlyFirst(askedMax)}</p>}
+      {splitLines(text).length > askedMax && <p class="note">{t.onlyFirst(askedMax)}</p>}
       <ul class="moved">
         {moved.slice(0, shownMax).map(({ context, before, after }) => (
           <li>
@@ -57,12 +57,12 @@ export function WhoMoves({ flag }: { readonly flag: Flag }) {
   )
 }
 
-function linesOf(text: string): readonly string[] {
+function splitLines(text: string): readonly string[] {
   return text.split('\n').filter((line) => line.trim() !== '')
 }
 
 /** Reads a line with a user key, or with a context as JSON. */
-function contextOf(line: string): EvaluationContext {
+function parseContext(line: string): EvaluationContext {
   try {
     const context: unknown = JSON.parse(line)
     if (isObject(context)) return context
