@@ -1,6 +1,6 @@
 import { murmur32 } from '../../src/base/hashing/hash.ts'
 import { type Random, randomFraction, seededRandom } from '../../src/base/random.ts'
-import { type Assignment, assignmentOf } from '../../src/evaluation/compile/serve/split.ts'
+import { type Assignment, findAssignment } from '../../src/evaluation/compile/serve/split.ts'
 import type { ExperimentReport } from '../../src/features/experiments/model/experiment-report.ts'
 import type { GuardReport } from '../../src/features/experiments/model/guard-report.ts'
 import type { Arms, Outcomes } from '../../src/features/experiments/model/statistics/difference.ts'
@@ -73,7 +73,7 @@ export function runRollout(seed: number, rollout: Rollout, look: (look: Look) =>
       const context = { targetingKey: `${seed}-${subject}` }
       const nowMs = startMs + step * stepMs + Math.floor((stepMs * (visits % subjects)) / subjects)
       const [served, other] = [mesh.all[visits % nodes], mesh.all[(visits + 1) % nodes]]
-      const assignment = assignmentOf(mesh.compiled.evaluate(context, nowMs), context, nowMs) as Assignment
+      const assignment = findAssignment(mesh.compiled.evaluate(context, nowMs), context, nowMs) as Assignment
       const variation = assignment.variation as keyof Rates
       if (lost === 0 || variation === 'off' || randomFraction(random) >= lost)
         served?.tracker.served(mesh.compiled, assignment, nowMs)

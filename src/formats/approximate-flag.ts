@@ -12,7 +12,7 @@ import type {
   Weight,
 } from '../evaluation/model/model.ts'
 import { bucketsCount } from '../evaluation/model/names.ts'
-import { weightsOf } from '../evaluation/model/served.ts'
+import { resolveWeights } from '../evaluation/model/served.ts'
 import { sameJson } from '../evaluation/model/values/same-json.ts'
 import type { ExportSource } from './export-source.ts'
 import { allOf, always, anyOf, never } from './join-conditions.ts'
@@ -154,7 +154,7 @@ class Approximation {
     if (!isConstant(narrow) || !isConstant(wide)) return false
     if ('rollout' in wide && !('rollout' in narrow && hasSameBuckets(narrow.rollout, wide.rollout, this.#flag.key)))
       return false
-    return this.#keepsUsers(weightsOf(narrow, this.#source.nowMs), weightsOf(wide, this.#source.nowMs))
+    return this.#keepsUsers(resolveWeights(narrow, this.#source.nowMs), resolveWeights(wide, this.#source.nowMs))
   }
 
   #keepsUsers(narrow: readonly Weight[], wide: readonly Weight[]): boolean {

@@ -1,6 +1,6 @@
-import { settingsIn } from '../evaluation/model/effective-settings.ts'
+import { getEffectiveSettings } from '../evaluation/model/effective-settings.ts'
 import type { FlagDefinition, SegmentDefinition } from '../evaluation/model/model.ts'
-import { flagReferences, reachableFrom, segmentReferences } from '../evaluation/model/references.ts'
+import { collectFlagReferences, collectSegmentReferences, findReachable } from '../evaluation/model/references.ts'
 
 /** Finds flags and segments that an exported flag refers to. */
 export interface ExportSource {
@@ -18,9 +18,11 @@ export function findUsedSegments(
   environment: string,
   find: ExportSource['segment'],
 ): ReadonlySet<string> {
-  const keys = flags.flatMap((flag) => [...flagReferences(settingsIn(flag, environment).targeting).segments.keys()])
-  return reachableFrom(keys, (key) => {
+  const keys = flags.flatMap((flag) => [
+    ...collectFlagReferences(getEffectiveSettings(flag, environment).targeting).segments.keys(),
+  ])
+  return findReachable(keys, (key) => {
     const segment = find(key)
-    return segment ? segmentReferences(segment).segments.keys() : []
+    return segment ? collectSegmentReferences(segment).segments.keys() : []
   })
 }

@@ -1,7 +1,7 @@
 import { murmur32 } from '../base/hashing/hash.ts'
 import { flagBytesMax } from '../base/limits.ts'
 import { keySchema } from '../evaluation/model/schema.ts'
-import { digitsOf } from '../evaluation/model/values/whole-numbers.ts'
+import { replaceNonJson } from '../evaluation/model/values/whole-numbers.ts'
 import type { Translated, TranslatedDocument } from './read-vendor.ts'
 import { replaceComparisons } from './replace-comparisons.ts'
 
@@ -21,11 +21,11 @@ export function moveLongLists(document: TranslatedDocument): TranslatedDocument 
   const flags = document.flags.map((flag) => {
     let { definition } = flag
     for (const longListMin of longListMins) {
-      if (new TextEncoder().encode(JSON.stringify(definition, digitsOf)).length <= flagBytesMax) break
+      if (new TextEncoder().encode(JSON.stringify(definition, replaceNonJson)).length <= flagBytesMax) break
       const moved = new Map<string, string>()
       definition = replaceComparisons(definition, (comparison) => {
         if ((comparison.values ?? []).length < longListMin) return comparison
-        const text = JSON.stringify(comparison, digitsOf)
+        const text = JSON.stringify(comparison, replaceNonJson)
         const known = moved.get(text)
         if (known !== undefined) return { segment: known }
         let number = 1

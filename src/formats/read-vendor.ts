@@ -4,8 +4,8 @@ import type { DocumentFormat } from '../base/document-formats.ts'
 import { createDocumentError, FlagsError, type InputIssue } from '../base/errors.ts'
 import { jsonDepthMax } from '../base/limits.ts'
 import type { FileCoverage } from '../evaluation/model/flag-properties.ts'
-import { shapeIssues } from '../evaluation/model/values/shape-issues.ts'
-import { illFormedParts } from '../evaluation/model/values/well-formed.ts'
+import { toShapeIssues } from '../evaluation/model/values/shape-issues.ts'
+import { listIllFormedParts } from '../evaluation/model/values/well-formed.ts'
 import { droppedProperties } from './dropped-properties.ts'
 
 /** A translated flag or segment, not yet validated. */
@@ -44,13 +44,13 @@ export function readVendor<Schema extends z.ZodType>(
   { kind, pathOf = (path) => path, warnings }: Expected,
 ): z.infer<Schema> {
   // All of them, so that an import can skip the flags that have one.
-  const illFormed = [...illFormedParts(body, jsonDepthMax)]
+  const illFormed = [...listIllFormedParts(body, jsonDepthMax)]
   const result = illFormed.length > 0 ? undefined : schema.safeParse(body)
   if (result?.success) {
     warnings.push(...droppedProperties(body, result.data, pathOf))
     return result.data
   }
-  const found = result ? shapeIssues(result.error) : illFormed
+  const found = result ? toShapeIssues(result.error) : illFormed
   const faults = found.map(({ path, message }) => ({ path: pathOf(path), message }))
   throw new FlagsError('MALFORMED', `This is not ${kind}; nothing was imported. Correct it, and import it again.`, {
     faults,

@@ -1,5 +1,5 @@
 import type { Condition, SegmentDefinition } from '../evaluation/model/model.ts'
-import { partKeysOf } from '../evaluation/model/part-keys.ts'
+import { readPartKeys } from '../evaluation/model/part-keys.ts'
 
 type FindSegment = (key: string) => SegmentDefinition | undefined
 
@@ -15,7 +15,7 @@ const joined = new WeakMap<
  */
 export function wholeSegment(key: string, find: FindSegment): SegmentDefinition | undefined {
   const segment = find(key)
-  const parts = segment ? partKeysOf(segment).map(find) : []
+  const parts = segment ? readPartKeys(segment).map(find) : []
   const isList = (part?: SegmentDefinition) => part !== undefined && !part.if && !part.excluded
   if (!segment || parts.length === 0 || !parts.every(isList)) return segment
   const known = joined.get(segment)

@@ -2,7 +2,7 @@ import { forEachYielding, yieldEvery } from '../base/pauses/yield-every.ts'
 import { resourceKey } from '../base/register-keys.ts'
 import { staggerMs } from '../base/stagger-ms.ts'
 import type { CatalogCore } from '../catalog/catalog.ts'
-import { renamedTo } from '../evaluation/model/former-key.ts'
+import { findRenameTarget } from '../evaluation/model/former-key.ts'
 import type { NodeServices } from './feature.ts'
 
 /** Each node gives the one before it this long to act. The first waits for the rest of the write. */
@@ -42,7 +42,8 @@ export function watchStops({ catalog, logger, rank, nodeName }: StopWatchDeps): 
         .catch((error) => logger.warn({ err: error, namespace, flag: key }, 'failed to store the effect of a stop'))
     }
     const { ruleset } = catalog
-    const isUrgent = renamedTo(ruleset.flag(namespace, key)) !== undefined && ruleset.stops(namespace, key).length > 0
+    const isUrgent =
+      findRenameTarget(ruleset.flag(namespace, key)) !== undefined && ruleset.stops(namespace, key).length > 0
     timers.set(
       id,
       setTimeout(
@@ -54,7 +55,7 @@ export function watchStops({ catalog, logger, rank, nodeName }: StopWatchDeps): 
 
   /** Checks a changed flag and its former keys. */
   function take(namespace: string, key: string): void {
-    const to = renamedTo(catalog.ruleset.flag(namespace, key))
+    const to = findRenameTarget(catalog.ruleset.flag(namespace, key))
     if (to !== undefined) formerKeys.getOrInsertComputed(resourceKey('flag', namespace, to), () => new Set()).add(key)
     check(namespace, key)
     for (const former of formerKeys.get(resourceKey('flag', namespace, key)) ?? []) check(namespace, former)

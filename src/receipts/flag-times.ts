@@ -1,5 +1,5 @@
 import type { Catalog } from '../catalog/ports.ts'
-import { stampIn } from '../evaluation/model/version-order.ts'
+import { extractStamp } from '../evaluation/model/version-order.ts'
 
 /** Flags whose last changes a node remembers, and changes of each. */
 const flagsMax = 10_000
@@ -35,8 +35,8 @@ export class FlagTimes {
    */
   servedSince(namespace: string, key: string, version: string): number {
     const changes = this.#changes.get(`${namespace}|${key}`) ?? []
-    const stamp = stampIn(version)
-    const first = changes.find((one) => one.version === version || (one.version && stampIn(one.version) > stamp))
+    const stamp = extractStamp(version)
+    const first = changes.find((one) => one.version === version || (one.version && extractStamp(one.version) > stamp))
     return (first ?? changes.at(-1))?.atMs ?? this.#forgottenMs
   }
 

@@ -6,7 +6,7 @@ import { hasVersion } from '../catalog/visibility/known-version.ts'
 import { isInitialized } from '../catalog/writes/declared-environments.ts'
 import type { ClientCensus, ClientScope } from '../counters/client-census.ts'
 import { isOnAt } from '../evaluation/compile/time/schedule.ts'
-import { defaultEnvironment, settingsIn } from '../evaluation/model/effective-settings.ts'
+import { defaultEnvironment, getEffectiveSettings } from '../evaluation/model/effective-settings.ts'
 import type { NodeReceipt } from '../schemas/receipt.ts'
 import type { Client } from './client.ts'
 import { contentBytesMax, peerQuestion } from './client-peers.ts'
@@ -50,7 +50,7 @@ export async function receiptHere(
   const before = census?.beforeStart(scope, nodeTime.wallMs())
   const flag = catalog.flags.get(scope.namespace, key)
   const wallMs = nodeTime.wallMs()
-  const isOnIn = (environment: string) => flag !== undefined && isOnAt(settingsIn(flag, environment), wallMs)
+  const isOnIn = (environment: string) => flag !== undefined && isOnAt(getEffectiveSettings(flag, environment), wallMs)
   const staysOnInDefault = isOnIn(defaultEnvironment) && !isOnIn(scope.environment ?? defaultEnvironment)
   const [listed, lost, former, stillOn] = await Promise.all([
     clients.list(scope, sinceMs),

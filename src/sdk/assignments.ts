@@ -1,4 +1,4 @@
-import { assignedAttribute, assignedText } from '../evaluation/model/existing-users.ts'
+import { assignedAttribute, formatAssignment } from '../evaluation/model/existing-users.ts'
 import type { EvaluationContext } from '../evaluation/model/model.ts'
 import type { Scope } from './connection/node-api.ts'
 import type { AssignmentStorage } from './options.ts'
@@ -42,7 +42,7 @@ export class Assignments {
   store(context: EvaluationContext, results: readonly Served[]): void {
     const held = context[assignedAttribute] as readonly string[]
     const served = results.flatMap(({ key, variant, variation = variant, reason }) =>
-      reason === 'SPLIT' && variation !== undefined ? [assignedText(key, variation)] : [],
+      reason === 'SPLIT' && variation !== undefined ? [formatAssignment(key, variation)] : [],
     )
     if (served.some((one) => !held.includes(one)))
       this.save(`${context.targetingKey}`, [...without(held, served), ...served])

@@ -1,7 +1,7 @@
-import { settingsIn } from '../evaluation/model/effective-settings.ts'
+import { getEffectiveSettings } from '../evaluation/model/effective-settings.ts'
 import { isInSeconds } from '../evaluation/model/relative-time.ts'
 import { withoutCollection } from '../evaluation/model/values/without-collection.ts'
-import { conditionsOf } from '../evaluation/model/walk-conditions.ts'
+import { walkConditions } from '../evaluation/model/walk-conditions.ts'
 import type { ResultSource } from './result-source.ts'
 
 /** A check takes longer than an evaluation. After the first calls, the client checks one in `checkedOneIn`. */
@@ -60,8 +60,8 @@ export function createAttributeCheck(source: ResultSource, report: (text: string
 /** Returns the attributes that conditions compare as milliseconds. */
 function timeAttributes(source: ResultSource): ReadonlySet<string> {
   const { flags = [], segments = [] } = source.definitions?.() ?? {}
-  const holders = [...flags.map((flag) => settingsIn(flag, source.environment).targeting), ...segments]
-  const conditions = holders.flatMap(conditionsOf)
+  const holders = [...flags.map((flag) => getEffectiveSettings(flag, source.environment).targeting), ...segments]
+  const conditions = holders.flatMap(walkConditions)
   return new Set(
     conditions.flatMap((one) =>
       'op' in one && /^(?:launchdarkly:)?(?:before|after)$/.test(one.op) ? one.attribute : [],

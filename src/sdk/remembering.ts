@@ -1,14 +1,14 @@
 import type { compileSubject } from '../evaluation/compile/conditions/attribute.ts'
-import { assignedAttribute, assignedText } from '../evaluation/model/existing-users.ts'
+import { assignedAttribute, formatAssignment } from '../evaluation/model/existing-users.ts'
 import type { EvaluationContext, Targeting } from '../evaluation/model/model.ts'
-import type { flagReferences } from '../evaluation/model/references.ts'
+import type { collectFlagReferences } from '../evaluation/model/references.ts'
 import { type Assignments, flagIn, without } from './assignments.ts'
 import type { Evaluable } from './evaluable.ts'
 
 /** The evaluation functions are injected, so that `RemoteFlagsClient` does not have to load them. */
 export interface RememberingDeps {
   readonly compileSubject: typeof compileSubject
-  readonly flagReferences: typeof flagReferences
+  readonly collectFlagReferences: typeof collectFlagReferences
   readonly assignments: Assignments
   readonly targetingOf: (key: string) => Targeting | undefined
 }
@@ -18,7 +18,7 @@ export interface RememberingDeps {
  * splits by: a rollout by workspace keeps it for everyone in that workspace, but not for their other workspaces.
  */
 export function remembering(deps: RememberingDeps, flag: Evaluable, key: string): Evaluable {
-  const { assignments, targetingOf, flagReferences } = deps
+  const { assignments, targetingOf, collectFlagReferences } = deps
 
   /** Returns the variation of a flag that is stored for another subject than the user. */
   function ofSubject(name: string, context: EvaluationContext): readonly string[] {
@@ -39,7 +39,8 @@ export function remembering(deps: RememberingDeps, flag: Evaluable, key: string)
 
   function withStored(ofUser: EvaluationContext): EvaluationContext {
     const asked = new Set([key])
-    for (const name of asked) for (const other of flagReferences(targetingOf(name) ?? {}).flags.keys()) asked.add(other)
+    for (const name of asked)
+      for (const other of collectFlagReferences(targetingOf(name) ?? {}).flags.keys()) asked.add(other)
     const stored = [...asked].flatMap((name) => ofSubject(name, ofUser))
     if (stored.length === 0) return ofUser
     return {
@@ -64,7 +65,7 @@ export function remembering(deps: RememberingDeps, flag: Evaluable, key: string)
       const result = flag.evaluate(withStored(ofUser), nowMs)
       if (result.reason !== 'SPLIT' || result.variation === undefined) return result
       const { subject } = subjectsOf(deps, key, context)
-      if (subject !== undefined) keep(subject, [assignedText(key, result.variation)])
+      if (subject !== undefined) keep(subject, [formatAssignment(key, result.variation)])
       else if (ofUser !== context) assignments.store(ofUser, [{ ...result, key }])
       return result
     },

@@ -1,7 +1,7 @@
 import { isObject } from '../base/is-object.ts'
 import { assignedAttribute } from '../evaluation/model/existing-users.ts'
 import type { Evaluation, EvaluationContext, FlagDefinition } from '../evaluation/model/model.ts'
-import { digitsOf } from '../evaluation/model/values/whole-numbers.ts'
+import { replaceNonJson } from '../evaluation/model/values/whole-numbers.ts'
 import { checksum } from './checksum.ts'
 import { Connection } from './connection/connection.ts'
 import type { NodeRequest } from './connection/node-api.ts'
@@ -97,7 +97,7 @@ export class RemoteSession extends Connection implements ResultSource {
 
   /** Returns FNV-1a of the context and the scope. A shared device must not show the values of the user before. */
   #identity(): number {
-    return checksum(JSON.stringify([this.context, this.namespace, this.environment, this.#selection], digitsOf))
+    return checksum(JSON.stringify([this.context, this.namespace, this.environment, this.#selection], replaceNonJson))
   }
 
   setContext(context: EvaluationContext): void {

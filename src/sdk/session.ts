@@ -1,5 +1,5 @@
 import { compileSubject } from '../evaluation/compile/conditions/attribute.ts'
-import { flagReferences } from '../evaluation/model/references.ts'
+import { collectFlagReferences } from '../evaluation/model/references.ts'
 import { Connection } from './connection/connection.ts'
 import type { NodeRequest, Scope } from './connection/node-api.ts'
 import { released } from './connection/release-process.ts'
@@ -50,7 +50,7 @@ export class Session extends Connection implements ResultSource {
     const { assignments, remembering } = this
     if (!flag || !assignments || !remembering) return flag
     return remembering(
-      { assignments, compileSubject, flagReferences, targetingOf: (name) => this.#ruleset.targeting(name) },
+      { assignments, compileSubject, collectFlagReferences, targetingOf: (name) => this.#ruleset.targeting(name) },
       flag,
       key,
     )

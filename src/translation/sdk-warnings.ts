@@ -5,11 +5,11 @@ import { abbreviateList } from '../base/text/list-text.ts'
 import type { Permissions } from '../catalog/audit-log/permissions.ts'
 import type { Surroundings } from '../catalog/warnings/change-warnings.ts'
 import type { Existing } from '../evaluation/compile/check/check-references.ts'
-import { flagsThatNeed } from '../evaluation/model/dependents.ts'
-import { defaultEnvironment, pickTargeting, settingsIn } from '../evaluation/model/effective-settings.ts'
-import { renamedTo } from '../evaluation/model/former-key.ts'
+import { findTransitiveDependents } from '../evaluation/model/dependents.ts'
+import { defaultEnvironment, getEffectiveSettings, pickTargeting } from '../evaluation/model/effective-settings.ts'
+import { findRenameTarget } from '../evaluation/model/former-key.ts'
 import type { EnvironmentSettings, FlagDefinition, RolloutAlgorithm } from '../evaluation/model/model.ts'
-import { servedIn } from '../evaluation/model/served.ts'
+import { resolveDefaultResult } from '../evaluation/model/served.ts'
 import { sameJson } from '../evaluation/model/values/same-json.ts'
 import type { Sdks, SdkUses } from './sdk-uses.ts'
 import type { Mismatch } from './translate-closest.ts'
@@ -37,8 +37,8 @@ export function* dependentSdkWarnings(
   for (const [namespace, changes] of Map.groupBy(write.changes, (change) => change.namespace)) {
     const connected = uses.connected(namespace, permissions)
     if (connected.size === 0 || changes.every(({ before }) => before === null)) continue
-    const dependents = yield* flagsThatNeed(write.stored, namespace, changes)
-    const flags = dependents.filter((flag) => renamedTo(flag) === undefined)
+    const dependents = yield* findTransitiveDependents(write.stored, namespace, changes)
+    const flags = dependents.filter((flag) => findRenameTarget(flag) === undefined)
     for (const [environment, all] of connected) {
       // Hidden environments all count as `default`.
       const distinct = new Map(all.map((sdks) => [sdks.server, sdks]))
@@ -88,7 +88,7 @@ function warningOf(
   const [first] = failing
   const mismatch = first?.findMismatch(isOn, result)
   if (!first || !mismatch) return []
-  const { targeting, pathOf } = settingsIn(flag, environment)
+  const { targeting, locate } = getEffectiveSettings(flag, environment)
   const { fallthrough } = targeting
   const isServed = ({ findMismatch }: Sdks, algorithm: RolloutAlgorithm) => {
     if (!fallthrough || !('rollout' in fallthrough)) return false
@@ -104,8 +104,11 @@ function warningOf(
         ? `No bucketing algorithm works for the ${serversOf(connected)} SDKs at once.`
         : `This is because ${mismatch.reason}.`
   // Responses omit the warnings that a flag already had, so this one must differ when it takes effect.
-  const isOnNow = (one: FlagDefinition) => servedIn(one, environment, nodeTime.wallMs()).enabled
-  const isEdited = !sameJson(pickTargeting(targeting), pickTargeting(settingsIn(former, environment).targeting))
+  const isOnNow = (one: FlagDefinition) => resolveDefaultResult(one, environment, nodeTime.wallMs()).enabled
+  const isEdited = !sameJson(
+    pickTargeting(targeting),
+    pickTargeting(getEffectiveSettings(former, environment).targeting),
+  )
   const isRepeated =
     isEdited &&
     mismatch.fallback !== undefined &&
@@ -117,7 +120,7 @@ function warningOf(
       ? 'This flag is still not fully supported. '
       : ''
   const message = `${start}${lossText(failing, flag.key, environment, mismatch)} ${advice}`
-  return [{ code: 'SDK_UNSUPPORTED', path: pathOf('fallthrough'), message, ...(algorithm && { algorithm }) }]
+  return [{ code: 'SDK_UNSUPPORTED', path: locate('fallthrough'), message, ...(algorithm && { algorithm }) }]
 }
 
 function lossText(

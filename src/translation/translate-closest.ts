@@ -1,8 +1,8 @@
 import type { Scope } from '../base/scope.ts'
 import { isOnAt } from '../evaluation/compile/time/schedule.ts'
-import { pickTargeting, settingsIn } from '../evaluation/model/effective-settings.ts'
+import { getEffectiveSettings, pickTargeting } from '../evaluation/model/effective-settings.ts'
 import type { Flag, FlagDefinition, Serve, Targeting } from '../evaluation/model/model.ts'
-import { weightsOf } from '../evaluation/model/served.ts'
+import { resolveWeights } from '../evaluation/model/served.ts'
 import { approximateFlag, findFallback } from '../formats/approximate-flag.ts'
 import type { SdkTranslator, TranslationSource } from './sdk-format.ts'
 
@@ -104,9 +104,9 @@ function resolveSettings(flag: Flag, environment: string, nowMs: number): Flag {
   function resolveServe(serve: Serve): Serve {
     if (!('rollout' in serve) || serve.rollout.curve === 'linear') return serve
     const { schedule: _s, curve: _c, ...rollout } = serve.rollout
-    return { rollout: { ...rollout, weights: weightsOf(serve, nowMs) } }
+    return { rollout: { ...rollout, weights: resolveWeights(serve, nowMs) } }
   }
-  const settings = settingsIn(flag, environment)
+  const settings = getEffectiveSettings(flag, environment)
   const { rules, fallthrough } = settings.targeting
   const { environments: _e, switchSchedule: _s, ...shared } = flag
   return {

@@ -3,11 +3,11 @@ import { withSalt } from '../authoring/edits/renamed.ts'
 import { translatedTextMax } from '../base/limits.ts'
 import { nodeTime } from '../base/node-time.ts'
 import type { Scope } from '../base/scope.ts'
-import { scheduledInstants } from '../evaluation/compile/time/scheduled-instants.ts'
-import { settingsIn } from '../evaluation/model/effective-settings.ts'
-import { currentKey, renamedTo } from '../evaluation/model/former-key.ts'
+import { listScheduledInstants } from '../evaluation/compile/time/scheduled-instants.ts'
+import { getEffectiveSettings } from '../evaluation/model/effective-settings.ts'
+import { findRenameTarget, resolveCurrentKey } from '../evaluation/model/former-key.ts'
 import type { Flag, Segment } from '../evaluation/model/model.ts'
-import { flagReferences, reachableFrom, segmentReferences } from '../evaluation/model/references.ts'
+import { collectFlagReferences, collectSegmentReferences, findReachable } from '../evaluation/model/references.ts'
 import type { Ruleset } from '../evaluation/ruleset/ruleset.ts'
 import { findUsedSegments } from '../formats/export-source.ts'
 import { type FlagSize, hasLongLists, oversizedFlags } from './oversized-flags.ts'
@@ -15,7 +15,7 @@ import type { SdkTranslator, TranslationSource } from './sdk-format.ts'
 import { changedKeys, findSorted } from './sorted-lists.ts'
 import { type Closest, type Mismatch, translateClosest } from './translate-closest.ts'
 
-export type TranslatedRuleset = Pick<Ruleset, 'compileSegments' | 'environment' | 'faultOf' | 'flags' | 'segments'>
+export type TranslatedRuleset = Pick<Ruleset, 'compileSegments' | 'environment' | 'findFault' | 'flags' | 'segments'>
 
 /** A flag with an equivalent or an approximation in the format. */
 export interface Translated<Item> extends FlagSize {
@@ -158,7 +158,7 @@ export class TranslatedFlags<Item> {
    * express that flag under its new key.
    */
   #itemOf(flag: Flag, source: TranslationSource): Closest<Item> | string {
-    const current = renamedTo(flag) === undefined ? flag.key : currentKey(flag.key, source.flag)
+    const current = findRenameTarget(flag) === undefined ? flag.key : resolveCurrentKey(flag.key, source.flag)
     const renamed = current === flag.key ? undefined : (source.flag(current) as Flag)
     const isExact = (one: Flag) => typeof this.#format.translate(one, this.#scope, source) !== 'string'
     const needsCopy = renamed && !(isExact(flag) && isExact(renamed))
@@ -167,7 +167,7 @@ export class TranslatedFlags<Item> {
   }
 
   #noteSchedule(key: string, flag: Flag, nowMs: number): void {
-    const next = scheduledInstants(flag).find(({ atMs }) => atMs > nowMs)
+    const next = listScheduledInstants(flag).find(({ atMs }) => atMs > nowMs)
     if (next) this.#dueMs.set(key, Math.min(next.atMs, this.#dueMs.get(key) ?? next.atMs))
   }
 
@@ -221,16 +221,16 @@ export class TranslatedFlags<Item> {
   #faultOf(flag: Flag, source: TranslationSource): string {
     const { namespace, environment } = this.#scope
     const segments = new Set<string>()
-    reachableFrom([flag.key], (key) => {
+    findReachable([flag.key], (key) => {
       const found = key === flag.key ? flag : source.flag(key)
-      const references = flagReferences(found ? settingsIn(found, environment).targeting : {})
+      const references = collectFlagReferences(found ? getEffectiveSettings(found, environment).targeting : {})
       for (const segment of references.segments.keys()) segments.add(segment)
       return references.flags.keys()
     })
-    reachableFrom(segments, (key) => {
+    findReachable(segments, (key) => {
       const found = source.segment(key)
-      return found ? segmentReferences(found).segments.keys() : []
+      return found ? collectSegmentReferences(found).segments.keys() : []
     })
-    return this.#ruleset.faultOf(namespace, environment, flag.key)
+    return this.#ruleset.findFault(namespace, environment, flag.key)
   }
 }

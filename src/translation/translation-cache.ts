@@ -80,7 +80,7 @@ export class TranslationCache<Item> {
   /** Returns how SDKs differ from this version of a flag, which need not be stored. `definitions` has the others. */
   findMismatch(flag: FlagDefinition, environment: string, definitions: Existing): Mismatch | undefined {
     const { namespace, key } = flag
-    const fault = this.#format.omitsInvalid && this.#ruleset.faultOf(namespace, environment, key)
+    const fault = this.#format.omitsInvalid && this.#ruleset.findFault(namespace, environment, key)
     if (fault) return { reason: `it is invalid: ${fault}`, isOmitted: true }
     const closest = translateClosest(
       this.#format,

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { explanationOf } from '../../src/evaluation/compile/explain/explanation.ts'
+import { explainEvaluation } from '../../src/evaluation/compile/explain/explanation.ts'
 import { createTestbed } from '../http/testbed.ts'
 import { createMemoryCatalog } from '../support/in-memory/catalog.ts'
 import { writeAs } from '../support/write-as.ts'
@@ -17,7 +17,7 @@ test('a switch follows its schedule by the clock; nothing has to fire', async ()
   expect(responses.map(({ value }) => value)).toEqual([false, true, true, false])
   expect(responses.map(({ reason }) => reason)).toEqual(['DISABLED', 'STATIC', 'STATIC', 'DISABLED'])
   expect(flag).toMatchObject({ constant: false, changesOnSchedule: true })
-  expect(explanationOf(flag, {}, at(9)).steps[0]).toMatchObject({ kind: 'switch', outcome: true })
+  expect(explainEvaluation(flag, {}, at(9)).steps[0]).toMatchObject({ kind: 'switch', outcome: true })
 })
 
 test('an environment inherits a switch whole, or has its own', async () => {

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import * as limits from '../../src/base/limits.ts'
-import { bucketOf } from '../../src/evaluation/compile/conditions/bucketing.ts'
+import { createBucketer } from '../../src/evaluation/compile/conditions/bucketing.ts'
 import type { EvaluationContext } from '../../src/evaluation/model/model.ts'
 import { vendorToDocument } from '../support/vendor-to-document.ts'
 import { ownOperators } from './own-operators.ts'
@@ -47,7 +47,7 @@ test('the documentation names every operator of our own', () => {
 })
 
 test('the buckets and limits of the documentation are those in force', () => {
-  const bucket = bucketOf('new-checkout')
+  const bucket = createBucketer('new-checkout')
   expect([bucket('user-1'), bucket('user-2')]).toEqual([9_248, 5_002])
   const named = [
     limits.flagBytesMax,

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { explanationOf } from '../../src/evaluation/compile/explain/explanation.ts'
+import { explainEvaluation } from '../../src/evaluation/compile/explain/explanation.ts'
 import type { EvaluationContext } from '../../src/evaluation/model/model.ts'
 import { evaluate, rulesetOf } from './testbed.ts'
 
@@ -262,7 +262,7 @@ test('the explanation of a result is that answer, with every decision on the way
   }
   const found = rulesetOf([flag]).find('default', 'default', 'a')
   const context = { plan: 'pro', age: 12 }
-  const { evaluation, steps } = explanationOf(found!, context, 0)
+  const { evaluation, steps } = explainEvaluation(found!, context, 0)
   expect(evaluation).toEqual(found?.evaluate(context, 0))
   expect(steps).toEqual([
     { kind: 'switch', at: 'enabled', outcome: true },
@@ -296,7 +296,7 @@ test('an explanation leads into segments', () => {
   const rules = [{ if: { any: [{ segment: 's' }] }, serve: { variation: 'on' } }]
   const segments = [{ key: 's', included: ['u1'], excluded: ['u2'], if: isPro }]
   const flag = rulesetOf([{ key: 'a', enabled: true, rules }], segments).find('default', 'default', 'a')
-  const steps = (context: EvaluationContext) => explanationOf(flag!, context, 0).steps.slice(1, 3)
+  const steps = (context: EvaluationContext) => explainEvaluation(flag!, context, 0).steps.slice(1, 3)
   const at = 'rules[0].if.any[0]'
   const listed = { kind: 'listed', subject: 'targetingKey' }
   expect(steps({ targetingKey: 'u1' })).toEqual([

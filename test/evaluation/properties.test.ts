@@ -4,7 +4,7 @@ import type { FlagsError } from '../../src/base/errors.ts'
 import { BulkTable, unknownResult } from '../../src/evaluation/compile/bulk-table.ts'
 import { parseFlag, parseSegment } from '../../src/evaluation/compile/check/parse.ts'
 import { Decisions } from '../../src/evaluation/compile/deciding.ts'
-import { explanationOf } from '../../src/evaluation/compile/explain/explanation.ts'
+import { explainEvaluation } from '../../src/evaluation/compile/explain/explanation.ts'
 import type { EvaluationContext, FlagDefinition } from '../../src/evaluation/model/model.ts'
 import { splitFlag, splitSegment } from '../../src/evaluation/ruleset/registers.ts'
 import { createRuleset, type RegisterValue, type Ruleset } from '../../src/evaluation/ruleset/ruleset.ts'
@@ -52,7 +52,7 @@ test('evaluation never throws, is repeatable, gives the same result in a batch, 
       expect(flags.map((flag) => flag.evaluate(asked, nowMs))).toEqual(first)
       const decisions = new Decisions()
       expect(flags.map((flag) => flag.evaluate(asked, nowMs, decisions))).toEqual(first)
-      expect(flags.map((flag) => explanationOf(flag, asked, nowMs).evaluation)).toEqual(first)
+      expect(flags.map((flag) => explainEvaluation(flag, asked, nowMs).evaluation)).toEqual(first)
       expect(flags.map((flag, i) => (flag.constant ? flag.evaluate({}, nowMs) : first[i]))).toEqual(first)
     }),
     { numRuns },

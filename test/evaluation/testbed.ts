@@ -1,14 +1,14 @@
 import { overlayChanges } from '../../src/authoring/warnings/warnings.ts'
 import type { RegisterChange } from '../../src/base/register.ts'
 import { parseFlag, parseSegment } from '../../src/evaluation/compile/check/parse.ts'
-import type { Others } from '../../src/evaluation/model/dependents.ts'
+import type { OtherFlags } from '../../src/evaluation/model/dependents.ts'
 import type {
   Evaluation,
   EvaluationContext,
   FlagDefinition,
   SegmentDefinition,
 } from '../../src/evaluation/model/model.ts'
-import { changedRegisters, type Generation, splitFlag, splitSegment } from '../../src/evaluation/ruleset/registers.ts'
+import { diffFlagRegisters, type Generation, splitFlag, splitSegment } from '../../src/evaluation/ruleset/registers.ts'
 import { createRuleset, type RegisterValue, type Ruleset } from '../../src/evaluation/ruleset/ruleset.ts'
 
 const startMs = Date.UTC(2026, 0, 1)
@@ -24,7 +24,7 @@ export function stamped(writes: readonly RegisterChange[], at: string): Register
 }
 
 /** Returns a namespace with these flags, for warnings. */
-export function othersIn(flags: readonly FlagDefinition[]): Others {
+export function othersIn(flags: readonly FlagDefinition[]): OtherFlags {
   const none = { flag: () => undefined, environments: new Map() }
   return overlayChanges(none, new Map(flags.map((flag) => [flag.key, flag])))
 }
@@ -57,7 +57,7 @@ export function rulesetFrom(...writes: readonly RegisterValue[][]): Ruleset {
 
 /** Returns the registers of an edit. */
 export function edited(before: FlagDefinition, after: FlagDefinition, life: Generation, at: string): RegisterValue[] {
-  return stamped(changedRegisters(before, after, life), at)
+  return stamped(diffFlagRegisters(before, after, life), at)
 }
 
 /** Returns a ruleset with these flags and segments in the namespace `default`. */

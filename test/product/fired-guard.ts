@@ -1,7 +1,7 @@
-import { settingsIn } from '../../src/evaluation/model/effective-settings.ts'
-import { pendingSteps } from '../../src/evaluation/model/pending-steps.ts'
-import { flagReferences } from '../../src/evaluation/model/references.ts'
-import { rolloutIn } from '../../src/evaluation/model/served.ts'
+import { getEffectiveSettings } from '../../src/evaluation/model/effective-settings.ts'
+import { listPendingSteps } from '../../src/evaluation/model/pending-steps.ts'
+import { collectFlagReferences } from '../../src/evaluation/model/references.ts'
+import { findDefaultRollout } from '../../src/evaluation/model/served.ts'
 import type { Outcome } from '../support/generators/driver.ts'
 import type { Effect, Request } from '../support/generators/steps.ts'
 import { releasesOf } from '../support/in-memory/features.ts'
@@ -15,11 +15,11 @@ const groupMin = 40
 
 /** Returns the users with the feature, if a guard for `error` must act when each of them fails. */
 function exposedIn({ bed: { catalog } }: World, { flag, namespace, environment, key }: Served) {
-  const [guard, ...others] = rolloutIn(flag, environment)?.guards ?? []
+  const [guard, ...others] = findDefaultRollout(flag, environment)?.guards ?? []
   const isUsual = guard?.event === 'error' && !guard.better && !guard.worseBy && others.length === 0
   if (!isUsual || catalog.ruleset.environment(namespace, environment) !== environment) return undefined
   // The rollout of a rule also has the reason SPLIT, and the guard does not judge its users.
-  if (settingsIn(flag, environment).targeting.rules?.some(({ serve }) => 'rollout' in serve)) return undefined
+  if (getEffectiveSettings(flag, environment).targeting.rules?.some(({ serve }) => 'rollout' in serve)) return undefined
   const compiled = catalog.ruleset.find(namespace, environment, key)
   const { feature = [], control = [] } = Object.groupBy(users, (user) => {
     const { reason, variation } = compiled?.evaluate(user, Date.now()) ?? {}
@@ -30,10 +30,10 @@ function exposedIn({ bed: { catalog } }: World, { flag, namespace, environment, 
 
 /** The guard of a prerequisite sees the same errors among other users, so a step cannot know whether it acts too. */
 function needsGuarded(served: Served, state: State): boolean {
-  const { flags } = flagReferences(settingsIn(served.flag, served.environment).targeting)
+  const { flags } = collectFlagReferences(getEffectiveSettings(served.flag, served.environment).targeting)
   return flags.keys().some((key) => {
     const needed = state.served.get(placeOf({ ...served, key }))
-    return needed && (rolloutIn(needed.flag, needed.environment)?.guards || needsGuarded(needed, state))
+    return needed && (findDefaultRollout(needed.flag, needed.environment)?.guards || needsGuarded(needed, state))
   })
 }
 
@@ -43,9 +43,9 @@ export function firedGuard(world: World, pick: Transition['pick']) {
   const served = pick([...state.served.values()].filter((one) => exposedIn(world, one) && !needsGuarded(one, state)))
   if (!served) return undefined
   const { flag, namespace, environment, key } = served
-  const rollout = rolloutIn(flag, environment)
+  const rollout = findDefaultRollout(flag, environment)
   const turnsOff = rollout?.guards?.[0]?.then === 'off'
-  if (!turnsOff && pendingSteps(rollout, Date.now() + 1_000).length === 0) return undefined
+  if (!turnsOff && listPendingSteps(rollout, Date.now() + 1_000).length === 0) return undefined
   const scope = { namespace, environment }
   const result = { isOn: !turnsOff }
   const effect: Effect = { ...scope, flags: [key], turnsOff, holds: turnsOff, holdsPercentages: !turnsOff, result }

@@ -2,7 +2,7 @@ import { join } from 'node:path'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import type { Flag } from '../../src/evaluation/model/model.ts'
-import { servedIn } from '../../src/evaluation/model/served.ts'
+import { resolveDefaultResult } from '../../src/evaluation/model/served.ts'
 import { randomSeed } from '../support/random-seed.ts'
 import { createWorld } from './world.ts'
 
@@ -61,7 +61,7 @@ test('the share of a release follows the time for which it was served, whatever 
       const { flags, log } = world.bed.catalog
       const latest = () => log.history('default', 'flag', 'pay', 1)[0]?.version
       const share = () => {
-        const { enabled, weights } = servedIn(flags.get('default', 'pay') as Flag, 'production', Date.now())
+        const { enabled, weights } = resolveDefaultResult(flags.get('default', 'pay') as Flag, 'production', Date.now())
         return enabled ? (weights[0]?.weight ?? 0) / 100 : 'off'
       }
       async function run(lines: string, names: Record<string, unknown> = {}) {

@@ -1,4 +1,4 @@
-import { renamedTo } from '../../src/evaluation/model/former-key.ts'
+import { findRenameTarget } from '../../src/evaluation/model/former-key.ts'
 import type { Evaluation, Flag, Segment } from '../../src/evaluation/model/model.ts'
 import { findReferencedSegments } from '../../src/evaluation/model/referenced-segments.ts'
 import type { Ruleset } from '../../src/evaluation/ruleset/ruleset.ts'
@@ -88,6 +88,6 @@ export function writtenBetween(earlier: State, later: State): readonly string[] 
 
 export function isOff({ flag, evaluations }: Served): boolean {
   // The former key of a flag without an off variation forwards with rules, and then serves nothing.
-  if (renamedTo(flag) && evaluations.every(({ variation }) => variation === undefined)) return true
+  if (findRenameTarget(flag) && evaluations.every(({ variation }) => variation === undefined)) return true
   return evaluations.every(({ reason }) => reason === 'DISABLED')
 }

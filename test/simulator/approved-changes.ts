@@ -5,7 +5,7 @@ import { Permissions } from '../../src/catalog/audit-log/permissions.ts'
 import type { CatalogCore } from '../../src/catalog/catalog.ts'
 import type { ResourceChange } from '../../src/catalog/model/resource-change.ts'
 import type { WriteOptions } from '../../src/catalog/writes/write-options.ts'
-import { settingsIn } from '../../src/evaluation/model/effective-settings.ts'
+import { getEffectiveSettings } from '../../src/evaluation/model/effective-settings.ts'
 import type { FlagDefinition, SegmentDefinition } from '../../src/evaluation/model/model.ts'
 import { ApprovalRequired } from '../../src/features/approvals/write-check.ts'
 import { approvalsOf } from '../features/approvals/approvals-of.ts'
@@ -211,7 +211,7 @@ export class ApprovedChanges {
 /** Returns the served value of a flag without rules, or undefined if it is off or missing. */
 function servedBy(flag: FlagDefinition | null | undefined): unknown {
   if (!flag) return undefined
-  const { enabled, targeting } = settingsIn(flag, environment)
+  const { enabled, targeting } = getEffectiveSettings(flag, environment)
   const { fallthrough } = targeting
   return enabled && fallthrough && 'variation' in fallthrough ? flag.variations[fallthrough.variation] : undefined
 }
@@ -219,7 +219,7 @@ function servedBy(flag: FlagDefinition | null | undefined): unknown {
 /** Returns the roles for which the environment serves a flag by a rule. */
 function rolesIn(flag: FlagDefinition | null | undefined): readonly string[] {
   if (!flag) return []
-  const { enabled, targeting } = settingsIn(flag, environment)
+  const { enabled, targeting } = getEffectiveSettings(flag, environment)
   return enabled ? (JSON.stringify(targeting.rules ?? []).match(roles) ?? []) : []
 }
 

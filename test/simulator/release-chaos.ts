@@ -5,10 +5,10 @@ import { randomInteger, sample } from '../../src/base/random.ts'
 import type { CatalogCore } from '../../src/catalog/catalog.ts'
 import { writeFormat } from '../../src/catalog/writes/write-format.ts'
 import type { RegisterRecord } from '../../src/crdt/register.ts'
-import { assignmentOf } from '../../src/evaluation/compile/serve/split.ts'
+import { findAssignment } from '../../src/evaluation/compile/serve/split.ts'
 import type { Flag, Rollout } from '../../src/evaluation/model/model.ts'
-import { pausePatch } from '../../src/evaluation/model/pending-steps.ts'
-import { rolloutIn } from '../../src/evaluation/model/served.ts'
+import { createPausePatch } from '../../src/evaluation/model/pending-steps.ts'
+import { findDefaultRollout } from '../../src/evaluation/model/served.ts'
 import type { Experiments } from '../../src/features/experiments/index.ts'
 import { experiments } from '../../src/features/experiments/index.ts'
 import { releasesFeature } from '../../src/features/releases/index.ts'
@@ -38,7 +38,7 @@ const faultNames = [
 ] as FaultName[]
 const actor = { id: 'ada', name: 'ada', from: 'test' }
 
-const percentageIn = (flag: Flag) => sumPercentage(rolloutIn(flag, 'default')?.weights ?? [], 'on')
+const percentageIn = (flag: Flag) => sumPercentage(findDefaultRollout(flag, 'default')?.weights ?? [], 'on')
 
 /** Releases with users and people at all nodes. Throws if a node takes a step that it may not take. */
 export class Releases {
@@ -137,7 +137,7 @@ export class Releases {
   #visit(node: SimNode, { key }: Flag): boolean {
     const compiled = this.#catalogs.of(node).ruleset.find('default', 'default', key)
     const [context, { wallMs }] = [{ targetingKey: `user-${this.#users++}` }, node.now()]
-    const assignment = compiled && assignmentOf(compiled.evaluate(context, wallMs), context, wallMs)
+    const assignment = compiled && findAssignment(compiled.evaluate(context, wallMs), context, wallMs)
     if (assignment) this.#features.get(node)?.observer?.served(compiled, assignment, wallMs)
     return assignment?.variation === 'on'
   }
@@ -150,8 +150,8 @@ export class Releases {
     try {
       await write({ ...changeBy(actor), hold: true }, async (options) => {
         const flag = flags.get('default', key) as Flag
-        const rollout = rolloutIn(flag, 'default') as Rollout
-        const patch = keys.indexOf(key) % 2 === 0 ? { enabled: false } : pausePatch(rollout, rollout.weights)
+        const rollout = findDefaultRollout(flag, 'default') as Rollout
+        const patch = keys.indexOf(key) % 2 === 0 ? { enabled: false } : createPausePatch(rollout, rollout.weights)
         await flags.patch('default', key, patch, options)
         this.#ended.set(key, percentageIn(flag))
         this.counters.interventions++

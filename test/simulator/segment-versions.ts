@@ -4,7 +4,7 @@ import { withoutProvenance } from '../../src/catalog/model/resource-change.ts'
 import { buildRegisterChanges, createSegmentModel } from '../../src/catalog/model/resource-model.ts'
 import { identifyUnchangedParts, joinParts } from '../../src/catalog/model/segment-parts.ts'
 import type { SegmentDefinition } from '../../src/evaluation/model/model.ts'
-import { partKeyOf } from '../../src/evaluation/model/part-keys.ts'
+import { toPartKey } from '../../src/evaluation/model/part-keys.ts'
 import { sameJson } from '../../src/evaluation/model/values/same-json.ts'
 import type { NodeViews } from './node-views.ts'
 import type { SimNode } from './sim-node.ts'
@@ -13,7 +13,7 @@ import type { Simulation } from './simulation.ts'
 const namespace = 'default'
 /** An ordinary segment, and a long one with its parts. */
 const [ordinary, long] = ['ordinary', 'long']
-const parts = [0, 1, 2].map((index) => partKeyOf(long, index))
+const parts = [0, 1, 2].map((index) => toPartKey(long, index))
 
 /**
  * Changes an ordinary segment and the parts of a long one on all nodes. Checks after every change of a node that equal

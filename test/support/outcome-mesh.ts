@@ -2,7 +2,7 @@ import { hash } from 'node:crypto'
 import { runAtOnce } from '../../src/base/pauses/steps.ts'
 import type { TrackedOutcome } from '../../src/counters/outcome-observer.ts'
 import { parseFlag } from '../../src/evaluation/compile/check/parse.ts'
-import { assignmentOf } from '../../src/evaluation/compile/serve/split.ts'
+import { findAssignment } from '../../src/evaluation/compile/serve/split.ts'
 import type { EvaluationContext } from '../../src/evaluation/model/model.ts'
 import { splitFlag } from '../../src/evaluation/ruleset/registers.ts'
 import { createRuleset } from '../../src/evaluation/ruleset/ruleset.ts'
@@ -52,7 +52,7 @@ export function meshOf(nodes: number, document: object = checkout, digest = sha2
       },
       serve: (context: EvaluationContext, nowMs = startMs) => {
         const evaluation = compiled.evaluate(context, nowMs)
-        const assignment = assignmentOf(evaluation, context, nowMs)
+        const assignment = findAssignment(evaluation, context, nowMs)
         if (assignment) tracker.served(compiled, assignment, nowMs)
         return evaluation.variation
       },

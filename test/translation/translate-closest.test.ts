@@ -36,7 +36,7 @@ test.each(formats)('an approximation for $server gives every user their own vari
       }
       for (const flag of ruleset.flags('default')) {
         const closest = translateClosest(recorder, flag, scope, source)
-        if (typeof closest === 'string' || ruleset.faultOf('default', 'default', flag.key)) continue
+        if (typeof closest === 'string' || ruleset.findFault('default', 'default', flag.key)) continue
         const [original, sent] = [flag, closest.item].map((one) => ruleset.draft(one, 'default'))
         for (const given of contexts) {
           const { variation, errorCode } = original!.evaluate(given, nowMs)

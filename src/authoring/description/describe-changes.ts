@@ -8,7 +8,7 @@ import type {
   SwitchStep,
 } from '../../evaluation/model/model.ts'
 import { describeSegmentKey, parseOverrideKey } from '../../evaluation/model/override-keys.ts'
-import { flagReferences } from '../../evaluation/model/references.ts'
+import { collectFlagReferences } from '../../evaluation/model/references.ts'
 import { sameJson } from '../../evaluation/model/values/same-json.ts'
 import { diffParts, parsePartPath, splitIntoParts } from '../edits/parts.ts'
 import { listChangedFields } from './changed-fields.ts'
@@ -92,7 +92,8 @@ function diffLines(name: string, before: unknown, after: unknown, time: TimeText
 
 /** A rule reads the same whether it uses a shared segment or its override, so this spells out the difference. */
 function describeRepointing(before: unknown, after: unknown): Lines | undefined {
-  const listKeys = (rules: unknown) => new Set(flagReferences({ rules: rules as readonly Rule[] }).segments.keys())
+  const listKeys = (rules: unknown) =>
+    new Set(collectFlagReferences({ rules: rules as readonly Rule[] }).segments.keys())
   const describeOnly = (own: unknown, other: unknown) =>
     [...listKeys(own)]
       .filter((key) => !listKeys(other).has(key))

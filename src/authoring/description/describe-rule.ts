@@ -1,7 +1,7 @@
 import type { Condition, Rule, Serve, TimeWindow } from '../../evaluation/model/model.ts'
 import { bucketsCount } from '../../evaluation/model/names.ts'
 import { toSharedKey } from '../../evaluation/model/override-keys.ts'
-import { weightsOf } from '../../evaluation/model/served.ts'
+import { resolveWeights } from '../../evaluation/model/served.ts'
 import type { TimeText } from './definition-text.ts'
 import { describeBucketing, describeOtherProperties, serveLines } from './definition-text.ts'
 import { operatorWords } from './operator-words.ts'
@@ -177,7 +177,7 @@ export function describeServe(serve: Serve | undefined, style: SentenceStyle): r
   const { overviewAtMs: atMs, time } = style
   if (atMs === undefined) return words(serveLines(serve, time).join(', '))
   const { schedule = [], coverage, bucketBy = 'targetingKey' } = serve.rollout
-  const weights = weightsOf(serve, atMs)
+  const weights = resolveWeights(serve, atMs)
   const whole = weights.find(({ weight }) => weight === bucketsCount)
   const shares = weights.map((share) => [...words(formatPercent(share.weight)), ...describeServe(share, style)])
   const attributes = [bucketBy].flat().map((name) => [describeName('name', name, style)])

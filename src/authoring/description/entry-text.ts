@@ -3,7 +3,7 @@ import { abbreviateList } from '../../base/text/list-text.ts'
 import { defaultEnvironment } from '../../evaluation/model/effective-settings.ts'
 import type { FlagDefinition } from '../../evaluation/model/model.ts'
 import { parseOverrideKey, toSharedKey } from '../../evaluation/model/override-keys.ts'
-import { type LoggedStop, loggedStopTexts } from '../../evaluation/model/stop.ts'
+import { describeLoggedStops, type LoggedStop } from '../../evaluation/model/stop.ts'
 import type { TimeText } from './definition-text.ts'
 import { describeSettings } from './settings-text.ts'
 import { summarizeChanges } from './summarize-changes.ts'
@@ -125,5 +125,5 @@ export function summarizeEntryChanges(
   const summaries = [...byEnvironment].map(
     ([environment, own]) => `${environment ? `[${environment}] ` : ''}${own.map(({ summary }) => summary).join('. ')}`,
   )
-  return [...summaries, ...loggedStopTexts(stops, changes.length > 0)]
+  return [...summaries, ...describeLoggedStops(stops, changes.length > 0)]
 }

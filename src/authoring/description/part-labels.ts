@@ -1,4 +1,4 @@
-import { settingsIn } from '../../evaluation/model/effective-settings.ts'
+import { getEffectiveSettings } from '../../evaluation/model/effective-settings.ts'
 import { propertyColumn } from '../../evaluation/model/flag-properties.ts'
 import type { FlagDefinition } from '../../evaluation/model/model.ts'
 
@@ -16,7 +16,7 @@ export function partLabel(name: string): string {
 
 /** Labels the fallthrough: `Everyone else` after rules or individual targets, and `Everyone` otherwise. */
 export function fallthroughLabel(flag: FlagDefinition, environment = 'default'): string {
-  const { rules = [], overrides = {} } = settingsIn(flag, environment).targeting
+  const { rules = [], overrides = {} } = getEffectiveSettings(flag, environment).targeting
   return rules.length + Object.keys(overrides).length > 0 ? partLabel('fallthrough') : 'Everyone'
 }
 

@@ -1,6 +1,6 @@
 import type { FlagDefinition } from '../../evaluation/model/model.ts'
 import { parseOverrideKey } from '../../evaluation/model/override-keys.ts'
-import { stepsMs } from '../../evaluation/model/served.ts'
+import { listStepTimes } from '../../evaluation/model/served.ts'
 import { findAffectedEnvironments } from '../edits/affected.ts'
 import { findEntryEnvironment } from './entry-text.ts'
 
@@ -19,5 +19,5 @@ export function reachesEnvironment(entry: LoggedWrite, environment: string): boo
   if (!before || !after || stops.some((stop) => stop.environment === environment)) return true
   const [was, is] = [before, after] as unknown as [FlagDefinition, FlagDefinition]
   if (entry.version !== entry.beforeVersion) return findAffectedEnvironments(was, is, [environment]).length > 0
-  return stepsMs(is, environment).includes(Date.parse(entry.at))
+  return listStepTimes(is, environment).includes(Date.parse(entry.at))
 }

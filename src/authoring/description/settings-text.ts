@@ -1,8 +1,8 @@
-import { settingsIn } from '../../evaluation/model/effective-settings.ts'
+import { getEffectiveSettings } from '../../evaluation/model/effective-settings.ts'
 import type { FlagDefinition as Flag, Serve, Weight } from '../../evaluation/model/model.ts'
 import { bucketsCount } from '../../evaluation/model/names.ts'
-import { pendingSteps } from '../../evaluation/model/pending-steps.ts'
-import { rolloutIn, servedIn, stepsMs } from '../../evaluation/model/served.ts'
+import { listPendingSteps } from '../../evaluation/model/pending-steps.ts'
+import { findDefaultRollout, listStepTimes, resolveDefaultResult } from '../../evaluation/model/served.ts'
 import { toPercent } from '../../evaluation/model/values/percentage.ts'
 import type { TimeText } from './definition-text.ts'
 import { describeWait } from './wait-text.ts'
@@ -16,7 +16,7 @@ const valueCharactersMax = 16
  * or `On: 2 rules, otherwise off`. The dashboard, the CLI and agents all use this wording.
  */
 export function describeSettings(flag: Flag, environment: string, atMs: number): string {
-  if (!servedIn(flag, environment, atMs).enabled) return 'Off'
+  if (!resolveDefaultResult(flag, environment, atMs).enabled) return 'Off'
   const { text, isShare } = summarizeAudience(flag, environment, atMs)
   return isShare ? `On for ${text}` : `On: ${text}`
 }
@@ -28,7 +28,7 @@ export function describeAudience(flag: Flag, environment: string, atMs: number):
 
 /** Returns the time of the next scheduled step that changes the summary. */
 export function findNextChangeMs(flag: Flag, environment: string, nowMs: number): number | undefined {
-  return stepsMs(flag, environment).find(
+  return listStepTimes(flag, environment).find(
     (stepMs) =>
       stepMs > nowMs && describeSettings(flag, environment, stepMs) !== describeSettings(flag, environment, nowMs),
   )
@@ -36,14 +36,14 @@ export function findNextChangeMs(flag: Flag, environment: string, nowMs: number)
 
 /** Describes the next step, such as `50% from Mon 09:00`. Returns undefined if none changes the summary. */
 export function describeNextStep(flag: Flag, environment: string, nowMs: number, time: TimeText): string | undefined {
-  const rollout = rolloutIn(flag, environment)
-  const [next] = pendingSteps(rollout, nowMs)
-  if (next && rollout?.waitingSteps && servedIn(flag, environment, nowMs).enabled)
+  const rollout = findDefaultRollout(flag, environment)
+  const [next] = listPendingSteps(rollout, nowMs)
+  if (next && rollout?.waitingSteps && resolveDefaultResult(flag, environment, nowMs).enabled)
     return `${describeShares(flag, next.weights)} ${describeWait(rollout.waitingSteps)}`
   const atMs = findNextChangeMs(flag, environment, nowMs)
   if (atMs === undefined) return undefined
-  const was = servedIn(flag, environment, nowMs)
-  const is = servedIn(flag, environment, atMs)
+  const was = resolveDefaultResult(flag, environment, nowMs)
+  const is = resolveDefaultResult(flag, environment, atMs)
   const state = !is.enabled ? 'off' : was.enabled ? describeShares(flag, is.weights) : 'on'
   return `${state} from ${time(new Date(atMs).toISOString())}`
 }
@@ -74,8 +74,13 @@ export function describeSubjects(serve: Serve | undefined): string {
 
 /** `isShare` is true if the text only says how many users have the flag on. */
 function summarizeAudience(flag: Flag, environment: string, atMs: number) {
-  const { fallthrough, rules = [], overrides = {}, prerequisites = [] } = settingsIn(flag, environment).targeting
-  const { weights } = servedIn(flag, environment, atMs)
+  const {
+    fallthrough,
+    rules = [],
+    overrides = {},
+    prerequisites = [],
+  } = getEffectiveSettings(flag, environment).targeting
+  const { weights } = resolveDefaultResult(flag, environment, atMs)
   const share = shareOfOn(flag, weights)
   const targets = Object.values(overrides).reduce((sum, values) => sum + Object.keys(values).length, 0)
   const counts = { prerequisite: prerequisites.length, target: targets, rule: rules.length }

@@ -7,8 +7,8 @@ import type {
   SwitchStep,
 } from '../../evaluation/model/model.ts'
 import { bucketsCount } from '../../evaluation/model/names.ts'
-import { pendingSteps } from '../../evaluation/model/pending-steps.ts'
-import { servedIn, weightsOf } from '../../evaluation/model/served.ts'
+import { listPendingSteps } from '../../evaluation/model/pending-steps.ts'
+import { resolveDefaultResult, resolveWeights } from '../../evaluation/model/served.ts'
 import { sameJson } from '../../evaluation/model/values/same-json.ts'
 import { splitIntoParts } from '../edits/parts.ts'
 import { listMetricGuards } from '../releases/metric-guards.ts'
@@ -60,7 +60,7 @@ export function summarizeChanges(
     const sentences = attempt(() => {
       if (name === 'fallthrough') {
         const isOn = (version: object | null) =>
-          servedIn(version as FlagDefinition, environment ?? 'default', options.atMs).enabled
+          resolveDefaultResult(version as FlagDefinition, environment ?? 'default', options.atMs).enabled
         const goesOn = before !== null && after !== null && !isOn(before) && isOn(after)
         return serveSentences(flag, { label: named.label, goesOn }, values as (Serve | undefined)[], options)
       }
@@ -190,7 +190,7 @@ function waitingSentences(
   // Metric guards get their own sentences.
   if (sameJson({ ...former?.waitingSteps, stopIf: null }, { ...next?.waitingSteps, stopIf: null })) return []
   if (next?.waitingSteps) return [`Planned ${isolate(describeWaitingSteps(next.waitingSteps))}`]
-  const isComplete = sameJson(pendingSteps(former, atMs).at(-1)?.weights, next?.weights)
+  const isComplete = sameJson(listPendingSteps(former, atMs).at(-1)?.weights, next?.weights)
   return [isComplete ? 'Took the last step' : 'Canceled the remaining steps']
 }
 
@@ -205,7 +205,7 @@ function currentText(serve: Serve, atMs: number, time: TimeText): string {
     bandit,
     ...rollout
   } = serve.rollout
-  const weights = weightsOf(serve, atMs)
+  const weights = resolveWeights(serve, atMs)
   const whole = weights.find(({ weight }) => weight === bucketsCount)
   const [, ...settings] = serveLines({ rollout }, time)
   const automatic = bandit ? [`set by a bandit for ${formatName(bandit.event)}`] : []

@@ -1,5 +1,5 @@
 import { isObject } from '../../base/is-object.ts'
-import { settingsIn } from '../../evaluation/model/effective-settings.ts'
+import { getEffectiveSettings } from '../../evaluation/model/effective-settings.ts'
 import type { FlagDefinition } from '../../evaluation/model/model.ts'
 import { sameJson } from '../../evaluation/model/values/same-json.ts'
 import { pickVariationsInEffect, restartsEvidence } from './variations-in-effect.ts'
@@ -36,7 +36,7 @@ function changesVariations(
 }
 
 function inForce(flag: FlagDefinition, environment: string): object {
-  const { enabled, switchSchedule, targeting } = settingsIn(flag, environment)
+  const { enabled, switchSchedule, targeting } = getEffectiveSettings(flag, environment)
   const { offVariation, overrides, rules, fallthrough, prerequisites } = targeting
   return { enabled, switchSchedule, offVariation, overrides, rules, fallthrough, prerequisites }
 }

@@ -1,5 +1,5 @@
-import { type EffectiveSettings, settingsIn } from '../../evaluation/model/effective-settings.ts'
-import { renamedTo } from '../../evaluation/model/former-key.ts'
+import { type EffectiveSettings, getEffectiveSettings } from '../../evaluation/model/effective-settings.ts'
+import { findRenameTarget } from '../../evaluation/model/former-key.ts'
 import type { EnvironmentSettings, FlagDefinition, Targeting } from '../../evaluation/model/model.ts'
 import { sameJson } from '../../evaluation/model/values/same-json.ts'
 import { keepHashes } from './keep-hashes.ts'
@@ -8,8 +8,8 @@ import { unlinkOverrides } from './repoint-segments.ts'
 
 /** Returns the flag with all settings of one environment copied to the other. Each keeps its segment overrides. */
 export function withSettings<T extends FlagDefinition>(flag: T, from: string, to: string): T {
-  const source = settingsIn(flag, from)
-  const target = settingsIn(flag, to)
+  const source = getEffectiveSettings(flag, from)
+  const target = getEffectiveSettings(flag, to)
   const { enabled, switchSchedule } = source
   // An environment with its own switch does not inherit the schedule of `default`, and an empty one is invalid.
   const isSwitchSame = enabled === target.enabled && sameJson(switchSchedule, target.switchSchedule)
@@ -33,7 +33,7 @@ export function completeTargeting({ targeting }: EffectiveSettings) {
 
 /** Returns everything that applies in an environment, whether it is inherited or not. */
 export function completeSettings(flag: FlagDefinition, environment: string): EnvironmentSettings {
-  const settings = settingsIn(flag, environment)
+  const settings = getEffectiveSettings(flag, environment)
   const { enabled, switchSchedule } = settings
   return {
     enabled,
@@ -44,8 +44,8 @@ export function completeSettings(flag: FlagDefinition, environment: string): Env
 
 /** Returns an environment's former values of the targeting settings that `after` changes. */
 export function findReplacedTargeting(before: FlagDefinition, after: FlagDefinition, environment: string): Targeting {
-  const next: Readonly<Record<string, unknown>> = completeTargeting(settingsIn(after, environment))
-  const former = Object.entries(completeTargeting(settingsIn(before, environment)))
+  const next: Readonly<Record<string, unknown>> = completeTargeting(getEffectiveSettings(after, environment))
+  const former = Object.entries(completeTargeting(getEffectiveSettings(before, environment)))
   return Object.fromEntries(former.filter(([name, value]) => !sameJson(value, next[name])))
 }
 
@@ -61,8 +61,8 @@ export function copyToEnvironment(flag: FlagDefinition, from: string, to: string
  */
 export function createInitialSettings(flag: FlagDefinition, from: string | undefined): object {
   // A former key is always on, and serves what its flag serves.
-  if (from === undefined) return { enabled: renamedTo(flag) !== undefined }
-  const { enabled, switchSchedule } = settingsIn(flag, from)
+  if (from === undefined) return { enabled: findRenameTarget(flag) !== undefined }
+  const { enabled, switchSchedule } = getEffectiveSettings(flag, from)
   return { ...flag.environments?.[from], enabled, ...(switchSchedule.length > 0 && { switchSchedule }) }
 }
 
@@ -74,7 +74,7 @@ export function withOwnSwitches(flag: FlagDefinition, startingOff: readonly stri
   const { environments = {} } = flag
   const missing = startingOff.filter((name) => environments[name]?.enabled === undefined)
   if (missing.length === 0) return flag
-  const enabled = renamedTo(flag) !== undefined
+  const enabled = findRenameTarget(flag) !== undefined
   const added = missing.map((name) => [name, { enabled, ...environments[name] }] as const)
   return { ...flag, environments: { ...environments, ...Object.fromEntries(added) } }
 }

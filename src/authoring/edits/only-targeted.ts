@@ -1,6 +1,6 @@
-import { listFlagEnvironments, settingsIn } from '../../evaluation/model/effective-settings.ts'
+import { getEffectiveSettings, listFlagEnvironments } from '../../evaluation/model/effective-settings.ts'
 import type { FlagDefinition, Targeting } from '../../evaluation/model/model.ts'
-import { weightsOf } from '../../evaluation/model/served.ts'
+import { resolveWeights } from '../../evaluation/model/served.ts'
 import { sameJson } from '../../evaluation/model/values/same-json.ts'
 import { sumPercentage } from '../releases/plan.ts'
 import { hasStepsLeft } from '../releases/states.ts'
@@ -9,7 +9,7 @@ import { withEnvironmentSettings } from './with-settings.ts'
 
 /** Returns the default rule that leaves out every user whom no rule or target selects. */
 export function serveOthersOff(flag: FlagDefinition, environment: string): { readonly variation: string } | undefined {
-  const { offVariation } = settingsIn(flag, environment).targeting
+  const { offVariation } = getEffectiveSettings(flag, environment).targeting
   const variation = offVariation ?? (Object.hasOwn(flag.variations, 'off') ? 'off' : undefined)
   return variation === undefined ? undefined : { variation }
 }
@@ -19,7 +19,7 @@ export function servesOnly(variation: string, { rules = [], fallthrough }: Targe
   return [...rules.map(({ serve }) => serve), fallthrough].every((serve) => {
     const rollout = findRollout(serve)
     if (rollout && (rollout.coverage !== undefined || hasStepsLeft(rollout, nowMs))) return false
-    return sumPercentage(weightsOf(serve, nowMs), variation) === 100
+    return sumPercentage(resolveWeights(serve, nowMs), variation) === 100
   })
 }
 
@@ -29,9 +29,9 @@ export function servesOnly(variation: string, { rules = [], fallthrough }: Targe
  */
 export function keepOthersOff(before: FlagDefinition, after: FlagDefinition, current: FlagDefinition): FlagDefinition {
   return listFlagEnvironments(current).reduce((restored, name) => {
-    const [former, limited] = [settingsIn(restored, name).targeting, settingsIn(after, name)]
+    const [former, limited] = [getEffectiveSettings(restored, name).targeting, getEffectiveSettings(after, name)]
     const { fallthrough, rules, overrides } = limited.targeting
-    if (limited.enabled && settingsIn(current, name).enabled) return restored
+    if (limited.enabled && getEffectiveSettings(current, name).enabled) return restored
     if (sameJson([former.rules, former.overrides], [rules, overrides])) return restored
     const leftOthersOff =
       sameJson(fallthrough, serveOthersOff(after, name)) && !sameJson(fallthrough, former.fallthrough)

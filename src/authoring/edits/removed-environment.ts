@@ -1,4 +1,4 @@
-import { defaultEnvironment, pickTargeting, settingsIn } from '../../evaluation/model/effective-settings.ts'
+import { defaultEnvironment, getEffectiveSettings, pickTargeting } from '../../evaluation/model/effective-settings.ts'
 import type { FlagDefinition } from '../../evaluation/model/model.ts'
 import { sameJson } from '../../evaluation/model/values/same-json.ts'
 
@@ -15,8 +15,8 @@ export function previewRemoval(flags: Iterable<FlagDefinition>, environment: str
   const switched: string[] = []
   const retargeted: string[] = []
   for (const flag of flags) {
-    const own = settingsIn(flag, environment)
-    const next = settingsIn(flag, defaultEnvironment)
+    const own = getEffectiveSettings(flag, environment)
+    const next = getEffectiveSettings(flag, defaultEnvironment)
     const servedBy = ({ switchSchedule, targeting }: typeof own) => ({ switchSchedule, ...pickTargeting(targeting) })
     const isOn = own.enabled || [...own.switchSchedule, ...next.switchSchedule].some((step) => step.enabled)
     if (own.enabled !== next.enabled) switched.push(flag.key)

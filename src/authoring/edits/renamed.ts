@@ -1,5 +1,5 @@
 import { isObject } from '../../base/is-object.ts'
-import { assignedAttribute, assignedText } from '../../evaluation/model/existing-users.ts'
+import { assignedAttribute, formatAssignment } from '../../evaluation/model/existing-users.ts'
 
 /** Pins the key as the salt of every rollout that has none, so that users keep their variation after a rename. */
 export function withSalt<T>(value: T, key: string): T {
@@ -17,7 +17,7 @@ export function withRenamedReferences(value: unknown, old: string, next: string)
   if (Array.isArray(value)) return value.map((one) => withRenamedReferences(one, old, next))
   if (!isObject(value)) return value
   if (value.attribute === assignedAttribute && Array.isArray(value.values)) {
-    const added = value.values.filter((one) => String(one).startsWith(assignedText(old, '')))
+    const added = value.values.filter((one) => String(one).startsWith(formatAssignment(old, '')))
     return { ...value, values: [...value.values, ...added.map((one) => next + String(one).slice(old.length))] }
   }
   const isReference = value.flag === old && Array.isArray(value.variations)

@@ -1,4 +1,4 @@
-import { settingsIn } from '../../evaluation/model/effective-settings.ts'
+import { getEffectiveSettings } from '../../evaluation/model/effective-settings.ts'
 import type {
   EnvironmentSettings,
   FlagDefinition,
@@ -8,7 +8,7 @@ import type {
   SwitchStep,
   Weight,
 } from '../../evaluation/model/model.ts'
-import { rolloutIn, servedIn, weightsOf } from '../../evaluation/model/served.ts'
+import { findDefaultRollout, resolveDefaultResult, resolveWeights } from '../../evaluation/model/served.ts'
 import { sameJson } from '../../evaluation/model/values/same-json.ts'
 import { arrangeWeights } from './arrange-weights.ts'
 import { createSiblingRollout } from './rule-percentages.ts'
@@ -27,11 +27,11 @@ export function scheduleChange(
   { at, weights }: ScheduledChange,
 ): FlagDefinition {
   if (weights === 'off') return scheduleSwitch(flag, environment, { at, enabled: false })
-  const { switchSchedule, targeting } = settingsIn(flag, environment)
+  const { switchSchedule, targeting } = getEffectiveSettings(flag, environment)
   // A later launch may have needed no weights of its own so far. It has to keep its audience.
   const launches = switchSchedule
     .filter((step) => step.enabled && Date.parse(step.at) > Date.parse(at))
-    .map((step) => ({ at: step.at, weights: weightsOf(targeting.fallthrough, Date.parse(step.at)) }))
+    .map((step) => ({ at: step.at, weights: resolveWeights(targeting.fallthrough, Date.parse(step.at)) }))
   return [{ at, weights }, ...launches].reduce(
     (changed, step) => scheduleWeights(changed, environment, step),
     scheduleSwitch(flag, environment, { at, enabled: true }),
@@ -40,8 +40,8 @@ export function scheduleChange(
 
 /** Removes the change at a time. If it would have turned the flag on, the next change does so instead. */
 export function cancelChange(flag: FlagDefinition, environment: string, atMs: number): FlagDefinition {
-  const { switchSchedule } = settingsIn(flag, environment)
-  const rollout = rolloutIn(flag, environment)
+  const { switchSchedule } = getEffectiveSettings(flag, environment)
+  const rollout = findDefaultRollout(flag, environment)
   const isCanceled = ({ at }: { readonly at: string }) => Date.parse(at) === atMs
   const switches = switchSchedule.filter((step) => !isCanceled(step))
   const steps = rollout?.schedule?.filter((step) => !isCanceled(step)) ?? []
@@ -50,19 +50,22 @@ export function cancelChange(flag: FlagDefinition, environment: string, atMs: nu
     ...(rollout?.schedule?.some(isCanceled) && { fallthrough: toServe(rollout, steps) }),
   })
   const next = steps.find(({ at }) => Date.parse(at) > atMs)
-  const wasOn = next && servedIn(flag, environment, Date.parse(next.at)).enabled
+  const wasOn = next && resolveDefaultResult(flag, environment, Date.parse(next.at)).enabled
   return wasOn ? scheduleSwitch(rest, environment, { at: next.at, enabled: true }) : rest
 }
 
 /** Returns the times of the coming changes to the switch and the default rule, soonest first. */
 export function listChangeTimes(flag: FlagDefinition, environment: string, nowMs: number): readonly number[] {
-  const steps = [...settingsIn(flag, environment).switchSchedule, ...(rolloutIn(flag, environment)?.schedule ?? [])]
+  const steps = [
+    ...getEffectiveSettings(flag, environment).switchSchedule,
+    ...(findDefaultRollout(flag, environment)?.schedule ?? []),
+  ]
   return [...new Set(steps.map(({ at }) => Date.parse(at)))].filter((atMs) => atMs > nowMs).sort((a, b) => a - b)
 }
 
 function scheduleSwitch(flag: FlagDefinition, environment: string, step: SwitchStep): FlagDefinition {
-  if (servedIn(flag, environment, Date.parse(step.at)).enabled === step.enabled) return flag
-  const steps = insertStep(settingsIn(flag, environment).switchSchedule, step)
+  if (resolveDefaultResult(flag, environment, Date.parse(step.at)).enabled === step.enabled) return flag
+  const steps = insertStep(getEffectiveSettings(flag, environment).switchSchedule, step)
   return withEnvironmentSettings(flag, environment, toSwitchSettings(flag, environment, steps))
 }
 
@@ -74,13 +77,13 @@ function toSwitchSettings(
 ): EnvironmentSettings {
   return steps.length > 0
     ? { switchSchedule: steps }
-    : { enabled: settingsIn(flag, environment).enabled, switchSchedule: undefined }
+    : { enabled: getEffectiveSettings(flag, environment).enabled, switchSchedule: undefined }
 }
 
 function scheduleWeights(flag: FlagDefinition, environment: string, { at, weights }: ScheduleStep): FlagDefinition {
-  const { targeting } = settingsIn(flag, environment)
-  const former = weightsOf(targeting.fallthrough, Date.parse(at))
-  const rollout = rolloutIn(flag, environment) ?? createSiblingRollout(former, targeting)
+  const { targeting } = getEffectiveSettings(flag, environment)
+  const former = resolveWeights(targeting.fallthrough, Date.parse(at))
+  const rollout = findDefaultRollout(flag, environment) ?? createSiblingRollout(former, targeting)
   const { schedule = [], curve, guards } = rollout
   const split = [former, rollout.weights, ...schedule.map((step) => step.weights)].find(({ length }) => length > 1)
   const arranged = arrangeWeights(weights, split ?? [])

@@ -1,9 +1,9 @@
-import { settingsIn } from '../../evaluation/model/effective-settings.ts'
+import { getEffectiveSettings } from '../../evaluation/model/effective-settings.ts'
 import { pickProperties } from '../../evaluation/model/flag-properties.ts'
 import { isCompared } from '../../evaluation/model/is-compared.ts'
 import type { FlagDefinition, Rollout } from '../../evaluation/model/model.ts'
-import { pendingSteps } from '../../evaluation/model/pending-steps.ts'
-import { findServable, rolloutIn, weightsOf } from '../../evaluation/model/served.ts'
+import { listPendingSteps } from '../../evaluation/model/pending-steps.ts'
+import { findDefaultRollout, findServable, resolveWeights } from '../../evaluation/model/served.ts'
 import { sameJson } from '../../evaluation/model/values/same-json.ts'
 /** Returns the values that an environment can serve, now or after the flag is turned on. */
 export function pickVariationsInEffect(flag: FlagDefinition, environment: string): FlagDefinition['variations'] {
@@ -28,7 +28,7 @@ export function restartsEvidence(
 
 /** Returns the variations that someone can get in an environment. */
 export function listServable(flag: FlagDefinition, environment: string): readonly string[] {
-  return findServable(Object.keys(flag.variations), settingsIn(flag, environment).targeting)
+  return findServable(Object.keys(flag.variations), getEffectiveSettings(flag, environment).targeting)
 }
 
 /** All environments share an experiment, but it only counts users whom a percentage assigns. */
@@ -38,14 +38,14 @@ export function hasExperiment(flag: FlagDefinition, environment: string): boolea
 
 function collectsEvidence(flag: FlagDefinition, environment: string, nowMs: number): boolean {
   if (hasExperiment(flag, environment)) return true
-  const rollout = rolloutIn(flag, environment)
+  const rollout = findDefaultRollout(flag, environment)
   if (!rollout || !isCompared(rollout, undefined)) return false
-  const isSplit = weightsOf({ rollout }, nowMs).filter(({ weight }) => weight > 0).length > 1
-  return isSplit || rollout.bandit !== undefined || pendingSteps(rollout, nowMs).length > 0
+  const isSplit = resolveWeights({ rollout }, nowMs).filter(({ weight }) => weight > 0).length > 1
+  return isSplit || rollout.bandit !== undefined || listPendingSteps(rollout, nowMs).length > 0
 }
 
 function listRollouts(flag: FlagDefinition, environment: string): readonly Rollout[] {
-  const { fallthrough, rules = [] } = settingsIn(flag, environment).targeting
+  const { fallthrough, rules = [] } = getEffectiveSettings(flag, environment).targeting
   return [fallthrough, ...rules.map(({ serve }) => serve)].flatMap((serve) =>
     serve && 'rollout' in serve ? serve.rollout : [],
   )

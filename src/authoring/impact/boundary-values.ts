@@ -1,5 +1,5 @@
 import { toInstant, toNumber } from '../../evaluation/compile/conditions/operands.ts'
-import { library } from '../../evaluation/compile/libraries.ts'
+import { requireLibrary } from '../../evaluation/compile/libraries.ts'
 import { formatInstant } from '../../evaluation/compile/time/instant.ts'
 import type { Json } from '../../evaluation/model/model.ts'
 import { parseRelativeTime } from '../../evaluation/model/relative-time.ts'
@@ -115,7 +115,7 @@ function* suggestVersions(comparisons: readonly Comparison[]): Generator<string>
 }
 
 function* suggestAddresses(comparisons: readonly Comparison[]): Generator<string> {
-  const { ipaddr } = library('ipaddr')
+  const { ipaddr } = requireLibrary('ipaddr')
   for (const value of listValues(comparisons)) {
     const [address = '', prefix] = String(value).trim().split('/')
     if (!ipaddr.isValid(address)) continue

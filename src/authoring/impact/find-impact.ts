@@ -1,7 +1,7 @@
 import { impactChangesMax, impactWorkMax } from '../../base/limits.ts'
 import type { Steps } from '../../base/pauses/steps.ts'
 import { isProduction } from '../../base/production.ts'
-import type { DefinitionSource, Others } from '../../evaluation/model/dependents.ts'
+import type { DefinitionSource, OtherFlags } from '../../evaluation/model/dependents.ts'
 import { defaultEnvironment, listFlagEnvironments } from '../../evaluation/model/effective-settings.ts'
 import { Budget, OutOfBudget } from './budget.ts'
 import type { FlagImpact } from './compare-flag.ts'
@@ -10,7 +10,7 @@ import { type DefinitionChange, NamespaceChange } from './namespace-change.ts'
 
 export interface ImpactRequest {
   /** The stored flags and segments. They may already include the changes. */
-  readonly stored: DefinitionSource & { others(namespace: string): Pick<Others, 'environments'> }
+  readonly stored: DefinitionSource & { others(namespace: string): Pick<OtherFlags, 'environments'> }
   readonly changes: readonly DefinitionChange[]
   readonly nowMs: number
   /** Default: all environments. */

@@ -1,9 +1,9 @@
-import { scheduledInstants } from '../../evaluation/compile/time/scheduled-instants.ts'
-import { pickTargeting, settingsIn } from '../../evaluation/model/effective-settings.ts'
+import { listScheduledInstants } from '../../evaluation/compile/time/scheduled-instants.ts'
+import { getEffectiveSettings, pickTargeting } from '../../evaluation/model/effective-settings.ts'
 import type { Condition, FlagDefinition, Rollout, SegmentDefinition, Serve } from '../../evaluation/model/model.ts'
 import { toSharedKey } from '../../evaluation/model/override-keys.ts'
-import { partKeysOf } from '../../evaluation/model/part-keys.ts'
-import { flagReferences, reachableFrom } from '../../evaluation/model/references.ts'
+import { readPartKeys } from '../../evaluation/model/part-keys.ts'
+import { collectFlagReferences, findReachable } from '../../evaluation/model/references.ts'
 import { canBeOn } from '../../evaluation/model/stop.ts'
 import { isOpaque, listSubexpressions, returnsAttribute } from './expressions.ts'
 import type { Sides, Snapshot } from './snapshot.ts'
@@ -34,16 +34,16 @@ const segmentDepth = 10
 
 export function collectInputs(snapshot: Snapshot, key: string, environment: string): FlagInputs {
   const flags: FlagDefinition[] = []
-  reachableFrom([key], (name) => {
+  findReachable([key], (name) => {
     const stored = snapshot.flags.get(name)
     if (!stored) return []
     const flag = flatten(stored, environment)
     flags.push(flag)
-    return flagReferences(flag).flags.keys()
+    return collectFlagReferences(flag).flags.keys()
   })
-  const segmentKeys = snapshot.expandSegments(flags.flatMap((flag) => [...flagReferences(flag).segments.keys()]))
+  const segmentKeys = snapshot.expandSegments(flags.flatMap((flag) => [...collectFlagReferences(flag).segments.keys()]))
   const withParts = [...segmentKeys].flatMap((name) => snapshot.segments.get(name) ?? [])
-  const parts = new Set(withParts.flatMap(partKeysOf))
+  const parts = new Set(withParts.flatMap(readPartKeys))
   const segments = withParts.filter((segment) => !parts.has(segment.key))
   const selectors = flags.flatMap(listServes).filter((serve) => 'jsonLogic' in serve)
   const conditions = [
@@ -63,7 +63,7 @@ export function collectInputs(snapshot: Snapshot, key: string, environment: stri
       listServes(flag).flatMap((serve) => ('rollout' in serve ? { flagKey: flag.key, rollout: serve.rollout } : [])),
     ),
     stepsMs: [...flags, ...segments]
-      .flatMap((definition) => scheduledInstants(definition))
+      .flatMap((definition) => listScheduledInstants(definition))
       .flatMap(({ atMs, registers }) => (registers.length > 0 ? atMs : [])),
   }
 }
@@ -82,7 +82,7 @@ export function pairSegments(inputs: Sides<FlagInputs>): readonly Sides<string>[
 /** Keeps only what can affect a result, so that two flags that serve alike usually have the same JSON. */
 function flatten(flag: FlagDefinition, environment: string): FlagDefinition {
   const { key, namespace, type, variations } = flag
-  const { enabled, switchSchedule, targeting } = settingsIn(flag, environment)
+  const { enabled, switchSchedule, targeting } = getEffectiveSettings(flag, environment)
   const off = { key, namespace, type, variations, enabled, offVariation: targeting.offVariation }
   return canBeOn({ enabled, switchSchedule }) ? { ...off, switchSchedule, ...pickTargeting(targeting) } : off
 }
@@ -94,7 +94,7 @@ function listServes({ rules = [], fallthrough }: FlagDefinition): readonly Serve
 
 /** Leaves out the references to a long segment's parts. */
 function listOwnConditions(segment: SegmentDefinition): readonly Condition[] {
-  const parts = partKeysOf(segment).length
+  const parts = readPartKeys(segment).length
   if (!segment.if) return []
   return parts > 0 && 'any' in segment.if ? segment.if.any.slice(parts) : [segment.if]
 }

@@ -1,8 +1,8 @@
-import { isForPages } from '../../evaluation/model/available-to.ts'
-import { pickTargeting, settingsIn } from '../../evaluation/model/effective-settings.ts'
+import { isAvailableToBrowsers } from '../../evaluation/model/available-to.ts'
+import { getEffectiveSettings, pickTargeting } from '../../evaluation/model/effective-settings.ts'
 import type { FlagDefinition } from '../../evaluation/model/model.ts'
-import { pendingSteps } from '../../evaluation/model/pending-steps.ts'
-import { rolloutIn, servedIn } from '../../evaluation/model/served.ts'
+import { listPendingSteps } from '../../evaluation/model/pending-steps.ts'
+import { findDefaultRollout, resolveDefaultResult } from '../../evaluation/model/served.ts'
 import { sameJson } from '../../evaluation/model/values/same-json.ts'
 import { describeShares } from '../description/settings-text.ts'
 import { joinWithAnd } from '../description/words.ts'
@@ -17,8 +17,8 @@ export function* listFlagNotes(
   nowMs: number,
 ): Generator<Note> {
   if (!after || before === after) return
-  if (before && isForPages(before) !== isForPages(after)) {
-    const message = isForPages(after)
+  if (before && isAvailableToBrowsers(before) !== isAvailableToBrowsers(after)) {
+    const message = isAvailableToBrowsers(after)
       ? 'Browser apps start receiving the flag.'
       : 'Browser apps no longer receive the flag, and use the default in their code.'
     yield { code: 'BROWSERS', message }
@@ -34,7 +34,7 @@ export function* listFlagNotes(
       code: 'LATER_STEPS',
       message: steps ? `Later, the rollout ${steps}.` : `The rollout no longer ${oldSteps}.`,
     }
-  const readTargeting = (flag: FlagDefinition) => pickTargeting(settingsIn(flag, environment).targeting)
+  const readTargeting = (flag: FlagDefinition) => pickTargeting(getEffectiveSettings(flag, environment).targeting)
   if (
     before &&
     staysOff(before, environment, nowMs) &&
@@ -45,16 +45,16 @@ export function* listFlagNotes(
 }
 
 function staysOff(flag: FlagDefinition, environment: string, nowMs: number): boolean {
-  const turnsOn = settingsIn(flag, environment).switchSchedule.some(
+  const turnsOn = getEffectiveSettings(flag, environment).switchSchedule.some(
     ({ at, enabled }) => enabled && Date.parse(at) > nowMs,
   )
-  return !turnsOn && !servedIn(flag, environment, nowMs).enabled
+  return !turnsOn && !resolveDefaultResult(flag, environment, nowMs).enabled
 }
 
 function describeUndatedSteps(flag: FlagDefinition, environment: string, nowMs: number): string | undefined {
-  const rollout = rolloutIn(flag, environment)
+  const rollout = findDefaultRollout(flag, environment)
   if (staysOff(flag, environment, nowMs)) return undefined
   if (rollout?.bandit) return 'shifts users to the best variation automatically'
-  const steps = pendingSteps(rollout, nowMs).flatMap(({ at, weights }) => (at ? [] : describeShares(flag, weights)))
+  const steps = listPendingSteps(rollout, nowMs).flatMap(({ at, weights }) => (at ? [] : describeShares(flag, weights)))
   return steps.length > 0 ? `advances to ${joinWithAnd(steps)} automatically` : undefined
 }

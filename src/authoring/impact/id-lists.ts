@@ -1,9 +1,9 @@
 import { mapInSteps, type Steps } from '../../base/pauses/steps.ts'
-import { subjectText } from '../../evaluation/compile/conditions/attribute.ts'
+import { stringifySubject } from '../../evaluation/compile/conditions/attribute.ts'
 import { toUserSet } from '../../evaluation/compile/conditions/segment-tests.ts'
 import type { FlagDefinition } from '../../evaluation/model/model.ts'
 import { toSharedKey } from '../../evaluation/model/override-keys.ts'
-import { partKeysOf } from '../../evaluation/model/part-keys.ts'
+import { readPartKeys } from '../../evaluation/model/part-keys.ts'
 import { formatName } from '../description/value-text.ts'
 import type { Budget } from './budget.ts'
 import type { Sides, Snapshot } from './snapshot.ts'
@@ -34,7 +34,7 @@ export class IdList {
 
   has(value: unknown): boolean {
     if (Array.isArray(value)) return value.some((item) => this.has(item))
-    const id = subjectText(value)
+    const id = stringifySubject(value)
     return id !== undefined && this.parts.some((part) => part.has(id))
   }
 
@@ -136,6 +136,6 @@ function lookupCost(parts: Parts): number {
 }
 
 function readParts({ segments }: Snapshot, key: string, property: keyof typeof labels): Steps<Parts> {
-  const keys = [key, ...partKeysOf(segments.get(key) ?? {})]
+  const keys = [key, ...readPartKeys(segments.get(key) ?? {})]
   return mapInSteps(keys, (name) => toUserSet(segments.get(name)?.[property]))
 }

@@ -1,8 +1,8 @@
 import type { Steps } from '../../base/pauses/steps.ts'
-import { type DefinitionSource, flagsThatNeed } from '../../evaluation/model/dependents.ts'
-import { renamedTo } from '../../evaluation/model/former-key.ts'
+import { type DefinitionSource, findTransitiveDependents } from '../../evaluation/model/dependents.ts'
+import { findRenameTarget } from '../../evaluation/model/former-key.ts'
 import type { FlagDefinition, SegmentDefinition } from '../../evaluation/model/model.ts'
-import { partKeysOf } from '../../evaluation/model/part-keys.ts'
+import { readPartKeys } from '../../evaluation/model/part-keys.ts'
 import type { Budget } from './budget.ts'
 import { compareFlag, type FlagImpact } from './compare-flag.ts'
 import { collectInputs } from './flag-inputs.ts'
@@ -50,7 +50,11 @@ export class NamespaceChange {
       return new Snapshot(yield* overlay(flags, flagChanges, side), yield* overlay(segments, segmentChanges, side))
     }
     const snapshots = [yield* takeSnapshot('before'), yield* takeSnapshot('after')] as const
-    const dependents = yield* flagsThatNeed({ flags: () => flags, segments: () => segments }, namespace, changes)
+    const dependents = yield* findTransitiveDependents(
+      { flags: () => flags, segments: () => segments },
+      namespace,
+      changes,
+    )
     const keys = withoutAliases([...new Set([...flagChanges, ...dependents].map(({ key }) => key))], snapshots)
     return new NamespaceChange(keys, { snapshots, budget, segmentLists: new SegmentLists(snapshots, budget) })
   }
@@ -67,7 +71,9 @@ export class NamespaceChange {
     const settings = inputs.map(({ flags }) => JSON.stringify(flags))
     const id = settings.join()
     if (budget.spend(readCost + id.length / 100)) yield
-    const segments = inputs.flatMap((side) => side.segments.flatMap((segment) => [segment.key, ...partKeysOf(segment)]))
+    const segments = inputs.flatMap((side) =>
+      side.segments.flatMap((segment) => [segment.key, ...readPartKeys(segment)]),
+    )
     const hasSameSegments = segments.every((name) => before.segments.get(name) === after.segments.get(name))
     if (settings[0] === settings[1] && hasSameSegments) return { changes: [], notes }
 
@@ -98,9 +104,9 @@ function* overlay<Definition extends FlagDefinition | SegmentDefinition>(
 
 /** A renamed flag is compared under its old key while it is being renamed, and under its new key from then on. */
 function withoutAliases(keys: readonly string[], [before, after]: Sides<Snapshot>): readonly string[] {
-  const newKeys = new Set(keys.flatMap((key) => (before.flags.has(key) ? renamedTo(after.flags.get(key)) : [])))
+  const newKeys = new Set(keys.flatMap((key) => (before.flags.has(key) ? findRenameTarget(after.flags.get(key)) : [])))
   return keys.filter((key) => {
     if (!before.flags.has(key)) return !newKeys.has(key)
-    return !(renamedTo(before.flags.get(key)) && renamedTo(after.flags.get(key)))
+    return !(findRenameTarget(before.flags.get(key)) && findRenameTarget(after.flags.get(key)))
   })
 }

@@ -1,5 +1,5 @@
 import type { Steps } from '../../base/pauses/steps.ts'
-import { compileWindow, windowChanges } from '../../evaluation/compile/time/time-window.ts'
+import { compileWindow, listWindowChanges } from '../../evaluation/compile/time/time-window.ts'
 import type { Budget } from './budget.ts'
 import type { FlagInputs } from './flag-inputs.ts'
 
@@ -33,7 +33,7 @@ export function* pickTimes(
   const hasSeveralZones = new Set(windows.map(({ timeZone }) => timeZone)).size > 1
   for (const fromMs of hasSeveralZones ? [startMs, startMs + halfYearMs] : [startMs])
     for (const window of windows)
-      for (const atMs of windowChanges(window, fromMs)) {
+      for (const atMs of listWindowChanges(window, fromMs)) {
         if (atMs < endMs) times.getOrInsert(identify(atMs), atMs)
         // Converting a time to its zone is slow.
         if (budget.spend(20 * windows.length)) yield

@@ -1,4 +1,4 @@
-import { newCompilation } from '../../evaluation/compile/compilation.ts'
+import { createCompilation } from '../../evaluation/compile/compilation.ts'
 import type { CompiledFlag } from '../../evaluation/compile/compiled-flag.ts'
 import { compileCondition } from '../../evaluation/compile/conditions/conditions.ts'
 import { noFlagsInSegments, SegmentTests } from '../../evaluation/compile/conditions/segment-tests.ts'
@@ -30,7 +30,7 @@ export class Snapshot {
   /** A condition that fails for a context does not match it. */
   compileCondition(condition: Condition): Matches {
     const resolver = { ...noFlagsInSegments, segment: this.#source.segmentTest }
-    const test = compileCondition(condition, '', newCompilation(resolver))
+    const test = compileCondition(condition, '', createCompilation(resolver))
     return (context, atMs) => {
       try {
         return test(context, atMs, undefined)
@@ -53,7 +53,7 @@ export class Snapshot {
   readonly #source: NamespaceSource = {
     flag: (key) => {
       const definition = this.flags.get(key)
-      return definition && { definition, version: '', brokenIn: () => '', notice: '' }
+      return definition && { definition, version: '', explainUnusable: () => '', notice: '' }
     },
     keys: () => [...this.flags.keys()].sort(),
     segment: (key) => this.segments.get(key),

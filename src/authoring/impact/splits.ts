@@ -1,8 +1,8 @@
 import type { Steps } from '../../base/pauses/steps.ts'
 import { CompileError } from '../../evaluation/compile/compilation.ts'
-import { bucketOf, compileBuckets } from '../../evaluation/compile/conditions/bucketing.ts'
+import { compileBuckets, createBucketer } from '../../evaluation/compile/conditions/bucketing.ts'
 import { coverageSeed } from '../../evaluation/compile/serve/serve.ts'
-import { weightsInForce } from '../../evaluation/compile/time/schedule.ts'
+import { computeCurrentWeights } from '../../evaluation/compile/time/schedule.ts'
 import type { Bucketing, Rollout, RolloutAlgorithm } from '../../evaluation/model/model.ts'
 import { bucketsCount } from '../../evaluation/model/names.ts'
 import type { Budget } from './budget.ts'
@@ -70,7 +70,8 @@ function unlessInvalid(create: () => readonly Split[]): readonly Split[] {
 
 function splitRollout(rollout: Rollout, flagKey: string, atMs: number): readonly Split[] {
   const ends: number[] = []
-  for (const { weight } of weightsInForce(rollout, atMs)) ends.push(Math.round(((ends.at(-1) ?? 0) + weight) * 10) / 10)
+  for (const { weight } of computeCurrentWeights(rollout, atMs))
+    ends.push(Math.round(((ends.at(-1) ?? 0) + weight) * 10) / 10)
   const { coverage } = rollout
   const covered = coverage === undefined ? [] : createSplits(rollout, flagKey, [coverage], coverageSeed)
   return [...createSplits(rollout, flagKey, ends), ...covered]
@@ -80,7 +81,7 @@ function createSplits(bucketing: Bucketing, flagKey: string, ends: readonly numb
   const { algorithm = 'flags', buckets: parts = defaultParts[algorithm] ?? bucketsCount } = bucketing
   const { salt = algorithm === 'launchdarkly' ? `${flagKey}.${flagKey}` : flagKey } = bucketing
   const buckets = compileBuckets(bucketing, flagKey)
-  const bucket = seed === undefined ? buckets.bucket : bucketOf(salt, seed)
+  const bucket = seed === undefined ? buckets.bucket : createBucketer(salt, seed)
   return listSubjects(bucketing).map((attribute) => ({
     attribute,
     // flagd scales its hash, so the number of parts does not affect the order.

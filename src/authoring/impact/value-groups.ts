@@ -1,6 +1,6 @@
 import type { Steps } from '../../base/pauses/steps.ts'
 import { toBoolean, toNumber } from '../../evaluation/compile/conditions/operands.ts'
-import { conditionSteps } from '../../evaluation/compile/conditions/steps.ts'
+import { countConditionSteps } from '../../evaluation/compile/conditions/steps.ts'
 import type { Json } from '../../evaluation/model/model.ts'
 import { isRelative } from '../../evaluation/model/relative-time.ts'
 import { type AttributeTest, suggestItemLists } from './attribute-tests.ts'
@@ -57,7 +57,7 @@ export function* groupValues(search: Search, attribute: Attribute, atMs: number)
   const isSubject = attribute.isSubject || isUserId
   const comparisons = tests.filter((test) => 'attribute' in test)
   const matchers = tests.map((test) => search.snapshots[1].compileCondition(test.original ?? test))
-  const cost = toUnits(tests.reduce((sum, test) => sum + conditionSteps(test), lists.length))
+  const cost = toUnits(tests.reduce((sum, test) => sum + countConditionSteps(test), lists.length))
   const groups = new Map<string, ValueGroup>()
 
   /** Returns one digit for each test and list. */

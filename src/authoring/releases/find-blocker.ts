@@ -1,8 +1,8 @@
 import { compileWindow } from '../../evaluation/compile/time/time-window.ts'
-import { settingsIn } from '../../evaluation/model/effective-settings.ts'
+import { getEffectiveSettings } from '../../evaluation/model/effective-settings.ts'
 import type { Condition, FlagDefinition, Prerequisite, Rule } from '../../evaluation/model/model.ts'
 import { bucketsCount } from '../../evaluation/model/names.ts'
-import { servedIn, weightsOf } from '../../evaluation/model/served.ts'
+import { resolveDefaultResult, resolveWeights } from '../../evaluation/model/served.ts'
 import { formatName } from '../description/value-text.ts'
 import { findRollout } from '../edits/keep-hashes.ts'
 import { isHoursRule } from '../edits/weekly-hours.ts'
@@ -21,7 +21,7 @@ export function findBlocker(
   function search(dependent: FlagDefinition): string | undefined {
     if (!known.has(dependent.key)) {
       known.set(dependent.key, undefined)
-      const unmet = settingsIn(dependent, environment).targeting.prerequisites?.find(isUnmet)
+      const unmet = getEffectiveSettings(dependent, environment).targeting.prerequisites?.find(isUnmet)
       if (unmet) known.set(dependent.key, `its prerequisite ${formatName(unmet.flag)}`)
     }
     return known.get(dependent.key)
@@ -29,18 +29,18 @@ export function findBlocker(
   function isUnmet({ flag: key, variations, enabled }: Prerequisite): boolean {
     const required = find(flag.namespace, key)
     if (!required) return false
-    const { offVariation = '', overrides = {}, rules = [] } = settingsIn(required, environment).targeting
-    const served = servedIn(required, environment, nowMs)
+    const { offVariation = '', overrides = {}, rules = [] } = getEffectiveSettings(required, environment).targeting
+    const served = resolveDefaultResult(required, environment, nowMs)
     if (!served.enabled || search(required)) return (enabled && !served.enabled) || !variations.includes(offVariation)
     const catchAll = findCatchAll(rules, nowMs)
     // Named users would not let a release make progress, but an earlier rule can admit many.
     if (catchAll ? catchAll !== rules[0] : rules.length + Object.keys(overrides).length > 0) return false
-    const weights = catchAll ? weightsOf(catchAll.serve, nowMs) : served.weights
+    const weights = catchAll ? resolveWeights(catchAll.serve, nowMs) : served.weights
     return (
       weights.length > 0 && weights.every(({ variation, weight }) => weight === 0 || !variations.includes(variation))
     )
   }
-  const rule = findCatchAll(settingsIn(flag, environment).targeting.rules ?? [], nowMs)
+  const rule = findCatchAll(getEffectiveSettings(flag, environment).targeting.rules ?? [], nowMs)
   return search(flag) ?? (rule && (isHoursRule(rule) ? 'its weekly hours' : 'the end of a rule that matches everyone'))
 }
 

@@ -1,7 +1,11 @@
 import { formatInstant } from '../../evaluation/compile/time/instant.ts'
-import { defaultEnvironment, environmentsWith, settingsIn } from '../../evaluation/model/effective-settings.ts'
+import {
+  defaultEnvironment,
+  getEffectiveSettings,
+  listOverridingEnvironments,
+} from '../../evaluation/model/effective-settings.ts'
 import type { FlagDefinition, Release, Rollout } from '../../evaluation/model/model.ts'
-import { rolloutIn } from '../../evaluation/model/served.ts'
+import { findDefaultRollout } from '../../evaluation/model/served.ts'
 import { sameJson } from '../../evaluation/model/values/same-json.ts'
 import { withoutUndefined } from '../../evaluation/model/values/well-formed.ts'
 import { withEnvironmentSettings } from '../edits/with-settings.ts'
@@ -15,8 +19,8 @@ export function mapRollouts(
   flag: FlagDefinition,
   map: (rollout: Rollout, environment: string) => Rollout,
 ): FlagDefinition {
-  return [defaultEnvironment, ...environmentsWith(flag, 'fallthrough')].reduce((result, name) => {
-    const former = rolloutIn(flag, name)
+  return [defaultEnvironment, ...listOverridingEnvironments(flag, 'fallthrough')].reduce((result, name) => {
+    const former = findDefaultRollout(flag, name)
     const rollout = former && map(former, name)
     return rollout && rollout !== former ? withEnvironmentSettings(result, name, { fallthrough: { rollout } }) : result
   }, flag)
@@ -29,7 +33,7 @@ export function keepProgress(
   { restarts = false, nowMs = 0 } = {},
 ): FlagDefinition {
   return mapRollouts(flag, (sent, environment) => {
-    const current = takeMetricGuards(rolloutIn(stored, environment), sent)
+    const current = takeMetricGuards(findDefaultRollout(stored, environment), sent)
     if (!current) return sent
     if (sent.bandit) return sameJson(withoutProgress(sent), withoutProgress(current)) ? current : sent
     if (sent.release?.asOf) return isSameRollout(sent, current) && !sent.schedule ? current : sent
@@ -157,10 +161,11 @@ export function withHaltedReleases(
   stored: FlagDefinition,
 ): FlagDefinition {
   return mapRollouts(written, (rollout, environment) => {
-    const halted = rolloutIn(stored, environment)
+    const halted = findDefaultRollout(stored, environment)
     const release = findRelease(rollout)
-    if (!halted || !release || settingsIn(stored, environment).enabled) return rollout
-    if (sameJson(rollout, rolloutIn(replaced, environment)) || !isSamePlan(release, findRelease(halted))) return rollout
+    if (!halted || !release || getEffectiveSettings(stored, environment).enabled) return rollout
+    if (sameJson(rollout, findDefaultRollout(replaced, environment)) || !isSamePlan(release, findRelease(halted)))
+      return rollout
     const { weights, schedule, waitingSteps } = halted
     const isUnedited = isSameRollout(withoutUndefined({ ...rollout, weights, schedule, waitingSteps }), halted)
     const isReduced = sumPercentage(weights, release.variation) < sumPercentage(rollout.weights, release.variation)

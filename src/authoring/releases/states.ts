@@ -1,7 +1,7 @@
 import { formatInstant } from '../../evaluation/compile/time/instant.ts'
 import type { FlagDefinition, Release, Rollout, ScheduleStep } from '../../evaluation/model/model.ts'
-import { pendingSteps } from '../../evaluation/model/pending-steps.ts'
-import { rolloutIn, servedIn, weightsOf } from '../../evaluation/model/served.ts'
+import { listPendingSteps } from '../../evaluation/model/pending-steps.ts'
+import { findDefaultRollout, resolveDefaultResult, resolveWeights } from '../../evaluation/model/served.ts'
 import { sameJson } from '../../evaluation/model/values/same-json.ts'
 import { findRelease, isSameStep, listPlannedSteps, splitSchedule, sumPercentage, withoutClock } from './plan.ts'
 
@@ -11,11 +11,11 @@ import { findRelease, isSameStep, listPlannedSteps, splitSchedule, sumPercentage
  * | From | Event | To | Transition |
  * |---|---|---|---|
  * | any | `release`, `release --resume` | running | `planRelease` |
- * | running | a step is due, or `release --next` | running, finished | the schedule, or `nextStepPatch` |
+ * | running | a step is due, or `release --next` | running, finished | the schedule, or `createNextStepPatch` |
  * | running | nobody is served the rollout, or its guard is blind | suspended | `suspend` |
  * | running | a backup is restored | suspended, then running | `suspendMissedRelease`, `resume` |
  * | any | the flag goes on, or a write brings the steps back | running | `resume` |
- * | running, suspended | a person, a guard or an alert fixes the percentage | paused | `pausePatch` |
+ * | running, suspended | a person, a guard or an alert fixes the percentage | paused | `createPausePatch` |
  * | running, suspended | a guard, an alert or `off --hold` turns the flag off | stopped | `withoutPendingSteps` |
  */
 export type ReleaseState =
@@ -27,10 +27,10 @@ export type ReleaseState =
 
 /** Returns undefined if the environment has no release. */
 export function releaseState(flag: FlagDefinition, environment: string, nowMs: number): ReleaseState | undefined {
-  const rollout = rolloutIn(flag, environment)
+  const rollout = findDefaultRollout(flag, environment)
   const release = findRelease(rollout)
   if (!rollout || !release) return undefined
-  const { enabled } = servedIn(flag, environment, nowMs)
+  const { enabled } = resolveDefaultResult(flag, environment, nowMs)
   if (hasStepsLeft(rollout, nowMs)) return enabled && !isSuspended(release, nowMs) ? 'running' : 'suspended'
   if (isFinished(advanceRollout(rollout, nowMs), release)) return 'finished'
   return enabled ? 'paused' : 'stopped'
@@ -41,7 +41,7 @@ export function isSuspended({ suspendedAt = '' }: Release, nowMs: number): boole
 }
 
 export function hasStepsLeft(rollout: Rollout, nowMs: number): boolean {
-  return pendingSteps(rollout, nowMs).length > 0 || rollout.release?.suspendedAt !== undefined
+  return listPendingSteps(rollout, nowMs).length > 0 || rollout.release?.suspendedAt !== undefined
 }
 
 export function isFinished({ weights }: Rollout, { variation, percentages }: Release): boolean {
@@ -95,14 +95,14 @@ export function resume(rollout: Rollout, release: Release, servedUntilMs: number
 
 /** True if `after` only cancels steps that would give `variation` to more users, and changes nobody's variation. */
 export function isPause(before: Rollout, after: Rollout, variation: string, nowMs: number): boolean {
-  const weights = weightsOf({ rollout: before }, nowMs)
+  const weights = resolveWeights({ rollout: before }, nowMs)
   const reachesMore = (step: Pick<ScheduleStep, 'weights'>) =>
     sumPercentage(step.weights, variation) > sumPercentage(weights, variation)
   const { schedule: _s, curve: _c, waitingSteps: _w, ...settings } = before
   return (
     hasStepsLeft(before, nowMs) &&
     !hasStepsLeft(after, nowMs) &&
-    pendingSteps(before, nowMs).every(reachesMore) &&
+    listPendingSteps(before, nowMs).every(reachesMore) &&
     sameJson({ ...settings, weights, release: after.release }, after)
   )
 }
@@ -110,7 +110,7 @@ export function isPause(before: Rollout, after: Rollout, variation: string, nowM
 /** Returns the rollout as of a given time, with the weights that apply then and only the later steps. */
 export function advanceRollout(rollout: Rollout, atMs: number): Rollout {
   const later = rollout.schedule?.filter(({ at }) => Date.parse(at) > atMs)
-  return withSchedule({ ...rollout, weights: weightsOf({ rollout }, atMs) }, later)
+  return withSchedule({ ...rollout, weights: resolveWeights({ rollout }, atMs) }, later)
 }
 
 function withSchedule({ schedule: _, ...rollout }: Rollout, schedule: readonly ScheduleStep[] = []): Rollout {

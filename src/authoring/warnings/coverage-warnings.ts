@@ -1,4 +1,4 @@
-import { defaultEnvironment, settingsIn } from '../../evaluation/model/effective-settings.ts'
+import { defaultEnvironment, getEffectiveSettings } from '../../evaluation/model/effective-settings.ts'
 import type { FlagDefinition, Rollout, Targeting, Weight } from '../../evaluation/model/model.ts'
 import { bucketsCount } from '../../evaluation/model/names.ts'
 import { toPercent } from '../../evaluation/model/values/percentage.ts'
@@ -18,11 +18,11 @@ export function rolloutWarning({ coverage = bucketsCount, weights }: Rollout, at
 export function coverageWarnings(before: FlagDefinition, after: FlagDefinition): Warning[] {
   const own = Object.entries(after.environments ?? {}).flatMap(([name, { fallthrough }]) => (fallthrough ? name : []))
   return [defaultEnvironment, ...own].flatMap((environment): Warning[] => {
-    const { targeting, pathOf } = settingsIn(after, environment)
-    const former = findRollout(settingsIn(before, environment).targeting)
+    const { targeting, locate } = getEffectiveSettings(after, environment)
+    const former = findRollout(getEffectiveSettings(before, environment).targeting)
     const next = findRollout(targeting)
     if (!former || !next || (former.coverage ?? bucketsCount) === bucketsCount) return []
-    const at = `${pathOf('fallthrough')}.rollout`
+    const at = `${locate('fallthrough')}.rollout`
     if (next.coverage === undefined) {
       const message = `is removed: the rollout includes all users instead of ${toPercent(former.coverage ?? 0)} % of them. Users can gain or lose a variation`
       return [{ code: 'COVERAGE_REMOVED', path: `${at}.coverage`, message }]

@@ -1,6 +1,10 @@
-import { defaultEnvironment, listFlagEnvironments, settingsIn } from '../../evaluation/model/effective-settings.ts'
+import {
+  defaultEnvironment,
+  getEffectiveSettings,
+  listFlagEnvironments,
+} from '../../evaluation/model/effective-settings.ts'
 import type { FlagDefinition, ScheduleStep, SwitchStep } from '../../evaluation/model/model.ts'
-import { rolloutIn, servedIn, stepsMs } from '../../evaluation/model/served.ts'
+import { findDefaultRollout, listStepTimes, resolveDefaultResult } from '../../evaluation/model/served.ts'
 import { sameJson } from '../../evaluation/model/values/same-json.ts'
 import { joinPath } from '../../evaluation/model/values/well-formed.ts'
 import { findRelease } from '../releases/plan.ts'
@@ -11,21 +15,22 @@ export function idleStepWarnings(former: FlagDefinition, flag: FlagDefinition, n
   const names = listFlagEnvironments(flag)
   const warnings: Warning[] = []
   for (const name of names) {
-    const { switchSchedule, pathOf } = settingsIn(flag, name)
-    const rollout = rolloutIn(flag, name)
+    const { switchSchedule, locate } = getEffectiveSettings(flag, name)
+    const rollout = findDefaultRollout(flag, name)
     if (switchSchedule.length === 0 && !rollout?.schedule) continue
-    const known = stepsMs(former, name)
+    const known = listStepTimes(former, name)
     const isNew = ({ at }: { readonly at: string }) => Date.parse(at) > nowMs && !known.includes(Date.parse(at))
-    const sharing = names.filter((other) => rolloutIn(flag, other) === rollout)
-    const isOffAt = ({ at }: ScheduleStep) => sharing.every((other) => !servedIn(flag, other, Date.parse(at)).enabled)
+    const sharing = names.filter((other) => findDefaultRollout(flag, other) === rollout)
+    const isOffAt = ({ at }: ScheduleStep) =>
+      sharing.every((other) => !resolveDefaultResult(flag, other, Date.parse(at)).enabled)
     // A release waits for its flag instead of missing its steps.
     const missed = sharing[0] === name && !findRelease(rollout) && rollout?.schedule?.filter(isNew).find(isOffAt)
     if (missed) {
       const message = `will reach no one at ${missed.at}, because the flag will be off. Schedule it to turn on too (on --at).`
-      warnings.push({ code: 'SCHEDULE_WITHOUT_EFFECT', path: `${pathOf('fallthrough')}.rollout.schedule`, message })
+      warnings.push({ code: 'SCHEDULE_WITHOUT_EFFECT', path: `${locate('fallthrough')}.rollout.schedule`, message })
     }
     const changesNothing = ({ at }: SwitchStep) =>
-      sameJson(servedIn(flag, name, Date.parse(at) - 1), servedIn(flag, name, Date.parse(at)))
+      sameJson(resolveDefaultResult(flag, name, Date.parse(at) - 1), resolveDefaultResult(flag, name, Date.parse(at)))
     const isInherited = name !== defaultEnvironment && switchSchedule === flag.switchSchedule
     const idle = !isInherited && switchSchedule.find((step) => step.enabled && isNew(step) && changesNothing(step))
     if (idle) {

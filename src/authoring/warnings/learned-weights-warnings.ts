@@ -1,6 +1,6 @@
 import { listFlagEnvironments } from '../../evaluation/model/effective-settings.ts'
 import type { FlagDefinition } from '../../evaluation/model/model.ts'
-import { rolloutIn } from '../../evaluation/model/served.ts'
+import { findDefaultRollout } from '../../evaluation/model/served.ts'
 import { sameJson } from '../../evaluation/model/values/same-json.ts'
 import { isOtherAttempt, keepProgress } from '../releases/progress.ts'
 import type { Warning } from './warning.ts'
@@ -10,14 +10,14 @@ export function learnedWeightsWarnings(flag: FlagDefinition, stored: FlagDefinit
   const kept = keepProgress(flag, stored)
   if (kept === flag) return []
   const replaced = listFlagEnvironments(flag).flatMap((name) => {
-    const sent = rolloutIn(flag, name)
-    return sent && !sameJson(sent.weights, rolloutIn(kept, name)?.weights) ? sent : []
+    const sent = findDefaultRollout(flag, name)
+    return sent && !sameJson(sent.weights, findDefaultRollout(kept, name)?.weights) ? sent : []
   })
   const warn = (message: string): readonly Warning[] => [{ code: 'WEIGHTS_LEARNED', path: '', message }]
   if (replaced.some(({ bandit }) => bandit))
     return warn('keeps the weights that its bandit has learned, because a file only sets the starting weights')
   const isFromOtherAttempt = (name: string) => {
-    const [sent, current] = [rolloutIn(flag, name), rolloutIn(kept, name)]
+    const [sent, current] = [findDefaultRollout(flag, name), findDefaultRollout(kept, name)]
     return sent && current && isOtherAttempt(sent, current) && replaced.includes(sent)
   }
   if (listFlagEnvironments(flag).some(isFromOtherAttempt))

@@ -1,5 +1,9 @@
-import { defaultEnvironment, environmentsWith, settingsIn } from '../../evaluation/model/effective-settings.ts'
-import { isForExisting } from '../../evaluation/model/existing-users.ts'
+import {
+  defaultEnvironment,
+  getEffectiveSettings,
+  listOverridingEnvironments,
+} from '../../evaluation/model/effective-settings.ts'
+import { isExistingUsersRule } from '../../evaluation/model/existing-users.ts'
 import type {
   Condition,
   FlagDefinition,
@@ -10,7 +14,7 @@ import type {
   Weight,
 } from '../../evaluation/model/model.ts'
 import { bucketsCount } from '../../evaluation/model/names.ts'
-import { weightsOf } from '../../evaluation/model/served.ts'
+import { resolveWeights } from '../../evaluation/model/served.ts'
 import { toPercent } from '../../evaluation/model/values/percentage.ts'
 import { sameJson } from '../../evaluation/model/values/same-json.ts'
 import { countLost, hasSameBuckets } from '../edits/arrange-weights.ts'
@@ -22,33 +26,35 @@ import type { Warning } from './warning.ts'
 
 /** Warns when new percentages reach different users than the author probably expects. */
 export function splitWarnings(before: FlagDefinition, after: FlagDefinition, nowMs: number): Warning[] {
-  const warnings = [defaultEnvironment, ...environmentsWith(after, 'fallthrough', 'rules')].flatMap((environment) => {
-    const former = settingsIn(before, environment).targeting
-    const { targeting, pathOf } = settingsIn(after, environment)
-    const { rules = [], fallthrough } = targeting
-    const warnOfMoves = (from: Serve | undefined, to: Serve, path: string): Warning[] => {
-      const [first, second] = [findRollout(from), findRollout(to)]
-      const message = first && second && describeMoves(first, second, after.key, nowMs)
-      return message ? [{ code: 'USERS_REASSIGNED', path: `${path}.rollout`, message }] : []
-    }
-    const found = rules.flatMap(({ if: condition, serve }, index) => {
-      const previous = former.rules?.length === rules.length ? former.rules[index] : undefined
-      if (!previous || sameJson(previous.serve, serve) || !sameJson(previous.if, condition)) return []
-      const path = `${pathOf('rules')}[${index}].serve`
-      return warnIfUnreachable(condition, rules.slice(0, index), path) ?? warnOfMoves(previous.serve, serve, path)
-    })
-    if (!fallthrough || sameJson(fallthrough, former.fallthrough)) return found
-    const path = pathOf('fallthrough')
-    const hidden = warnIfHidden(rules, path)
-    if (hidden) return [...found, hidden]
-    // `rollout` promotes a catch-all that stands in for the default rule.
-    const replaced = former.fallthrough ?? former.rules?.[rules.length]?.serve
-    return [
-      ...found,
-      ...warnOfRulePercentage({ ...former, fallthrough: replaced }, targeting, path, nowMs),
-      ...warnOfMoves(replaced, fallthrough, path),
-    ]
-  })
+  const warnings = [defaultEnvironment, ...listOverridingEnvironments(after, 'fallthrough', 'rules')].flatMap(
+    (environment) => {
+      const former = getEffectiveSettings(before, environment).targeting
+      const { targeting, locate } = getEffectiveSettings(after, environment)
+      const { rules = [], fallthrough } = targeting
+      const warnOfMoves = (from: Serve | undefined, to: Serve, path: string): Warning[] => {
+        const [first, second] = [findRollout(from), findRollout(to)]
+        const message = first && second && describeMoves(first, second, after.key, nowMs)
+        return message ? [{ code: 'USERS_REASSIGNED', path: `${path}.rollout`, message }] : []
+      }
+      const found = rules.flatMap(({ if: condition, serve }, index) => {
+        const previous = former.rules?.length === rules.length ? former.rules[index] : undefined
+        if (!previous || sameJson(previous.serve, serve) || !sameJson(previous.if, condition)) return []
+        const path = `${locate('rules')}[${index}].serve`
+        return warnIfUnreachable(condition, rules.slice(0, index), path) ?? warnOfMoves(previous.serve, serve, path)
+      })
+      if (!fallthrough || sameJson(fallthrough, former.fallthrough)) return found
+      const path = locate('fallthrough')
+      const hidden = warnIfHidden(rules, path)
+      if (hidden) return [...found, hidden]
+      // `rollout` promotes a catch-all that stands in for the default rule.
+      const replaced = former.fallthrough ?? former.rules?.[rules.length]?.serve
+      return [
+        ...found,
+        ...warnOfRulePercentage({ ...former, fallthrough: replaced }, targeting, path, nowMs),
+        ...warnOfMoves(replaced, fallthrough, path),
+      ]
+    },
+  )
   // Several environments can inherit the same setting.
   return [...new Map(warnings.map((warning) => [`${warning.path} ${warning.message}`, warning])).values()]
 }
@@ -79,8 +85,8 @@ function warnIfHidden(rules: readonly Rule[], path: string): Warning | undefined
 }
 
 function warnOfRulePercentage(former: Targeting, next: Targeting, path: string, nowMs: number): Warning[] {
-  if (!findRollout(next.fallthrough) || isSplit(weightsOf(former.fallthrough, nowMs))) return []
-  const hasPercentage = (rule: Rule) => !isForExisting(rule) && ('rollout' in rule.serve || findBucket(rule.if))
+  if (!findRollout(next.fallthrough) || isSplit(resolveWeights(former.fallthrough, nowMs))) return []
+  const hasPercentage = (rule: Rule) => !isExistingUsersRule(rule) && ('rollout' in rule.serve || findBucket(rule.if))
   const index = former.rules?.findIndex((rule, i) => hasPercentage(rule) && sameJson(rule, next.rules?.[i])) ?? -1
   if (index < 0) return []
   const message = `applies to everyone who matches no rule, and leaves the percentage in rule ${index + 1} as it is. To change that one instead, edit the rule or use rollout --rule ${index + 1}.`
@@ -89,7 +95,7 @@ function warnOfRulePercentage(former: Targeting, next: Targeting, path: string, 
 
 /** Describes the users who lose a variation although it does not shrink, now or at a newly scheduled step. */
 function describeMoves(before: Rollout, after: Rollout, flagKey: string, nowMs: number): string | undefined {
-  const weightsAt = (rollout: Rollout, atMs: number) => weightsOf({ rollout }, atMs)
+  const weightsAt = (rollout: Rollout, atMs: number) => resolveWeights({ rollout }, atMs)
   const [current, next] = [weightsAt(before, nowMs), weightsAt(after, nowMs)]
   if (!hasSameBuckets(before, after, flagKey) && isSplit(current) && isSplit(next))
     return 'now buckets users differently, so any of them can get another variation'

@@ -1,4 +1,4 @@
-import { renamedTo } from '../../evaluation/model/former-key.ts'
+import { findRenameTarget } from '../../evaluation/model/former-key.ts'
 import type { FlagDefinition } from '../../evaluation/model/model.ts'
 import type { FlagDocument } from '../../evaluation/model/schema.ts'
 import { joinPath } from '../../evaluation/model/values/well-formed.ts'
@@ -13,7 +13,7 @@ export function startingOffWarnings(
   flag: Pick<FlagDefinition, 'enabled' | 'metadata'>,
   startingOff: readonly string[],
 ): Warning[] {
-  if (!flag.enabled || renamedTo(flag) !== undefined) return []
+  if (!flag.enabled || findRenameTarget(flag) !== undefined) return []
   const { environments } = sent as FlagDocument
   return startingOff
     .filter((name) => environments?.[name]?.enabled === undefined)

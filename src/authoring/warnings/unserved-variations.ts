@@ -1,4 +1,4 @@
-import { defaultEnvironment, settingsIn } from '../../evaluation/model/effective-settings.ts'
+import { defaultEnvironment, getEffectiveSettings } from '../../evaluation/model/effective-settings.ts'
 import type { FlagDefinition, Json, Serve, Targeting } from '../../evaluation/model/model.ts'
 import { ConditionLogic } from '../edits/condition-logic.ts'
 
@@ -8,7 +8,7 @@ import { ConditionLogic } from '../edits/condition-logic.ts'
  */
 export function findUnservedVariations(flag: FlagDefinition): string[] {
   const targetings = [defaultEnvironment, ...Object.keys(flag.environments ?? {})].map(
-    (environment) => settingsIn(flag, environment).targeting,
+    (environment) => getEffectiveSettings(flag, environment).targeting,
   )
   if (!targetings.some(({ rules = [] }) => rules.length > 0)) return []
   const unserved = new Set(Object.keys(flag.variations).filter((name) => flag.variations[name] !== false))

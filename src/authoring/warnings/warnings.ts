@@ -1,5 +1,9 @@
-import type { Others } from '../../evaluation/model/dependents.ts'
-import { defaultEnvironment, environmentsWith, settingsIn } from '../../evaluation/model/effective-settings.ts'
+import type { OtherFlags } from '../../evaluation/model/dependents.ts'
+import {
+  defaultEnvironment,
+  getEffectiveSettings,
+  listOverridingEnvironments,
+} from '../../evaluation/model/effective-settings.ts'
 import { assignedAttribute } from '../../evaluation/model/existing-users.ts'
 import type {
   Condition,
@@ -26,7 +30,7 @@ import type { Warning } from './warning.ts'
 export type { Warning }
 
 /** Returns a namespace's flags with changes applied. `changed` maps each key to its new flag, or to null if deleted. */
-export function overlayChanges(stored: Others, changed: ReadonlyMap<string, FlagDefinition | null>): Others {
+export function overlayChanges(stored: OtherFlags, changed: ReadonlyMap<string, FlagDefinition | null>): OtherFlags {
   const environments = new Map(stored.environments)
   const count = (flag: FlagDefinition | null | undefined, by: number) => {
     for (const name of flag ? listEnvironments(flag) : []) environments.set(name, (environments.get(name) ?? 0) + by)
@@ -42,21 +46,23 @@ export function overlayChanges(stored: Others, changed: ReadonlyMap<string, Flag
 }
 
 /** Returns the warnings for a flag. Reports inherited settings once, for the first environment. */
-export function lintFlag(flag: FlagDefinition, others: Others): Warning[] {
+export function lintFlag(flag: FlagDefinition, others: OtherFlags): Warning[] {
   const warnings = new Map<string, Warning>()
   for (const environment of [defaultEnvironment, ...listEnvironments(flag).sort()]) {
-    const settings = settingsIn(flag, environment)
-    const { targeting, pathOf } = settings
+    const settings = getEffectiveSettings(flag, environment)
+    const { targeting, locate } = settings
     // A flag that was imported into one environment has no settings in the others yet.
     const isUnset =
-      !canBeOn(settings) && !targeting.fallthrough && environmentsWith(flag, 'fallthrough', 'rules').length > 0
+      !canBeOn(settings) &&
+      !targeting.fallthrough &&
+      listOverridingEnvironments(flag, 'fallthrough', 'rules').length > 0
     const found = [
-      ...(isUnset ? [] : servedWarnings(targeting, pathOf)),
-      ...ruleWarnings(targeting.rules ?? [], pathOf('rules')),
-      ...Object.keys(targeting.overrides ?? {}).flatMap((name) => attributeWarnings(name, pathOf('overrides'))),
-      ...rolloutWarnings(targeting, pathOf),
-      ...keptWarnings(targeting, pathOf),
-      ...prerequisiteWarnings(targeting.prerequisites ?? [], pathOf('prerequisites'), environment, others),
+      ...(isUnset ? [] : servedWarnings(targeting, locate)),
+      ...ruleWarnings(targeting.rules ?? [], locate('rules')),
+      ...Object.keys(targeting.overrides ?? {}).flatMap((name) => attributeWarnings(name, locate('overrides'))),
+      ...rolloutWarnings(targeting, locate),
+      ...keptWarnings(targeting, locate),
+      ...prerequisiteWarnings(targeting.prerequisites ?? [], locate('prerequisites'), environment, others),
     ]
     for (const warning of found) {
       const id = `${warning.code} ${warning.path}`
@@ -231,7 +237,7 @@ function prerequisiteWarnings(
   prerequisites: readonly Prerequisite[],
   at: string,
   environment: string,
-  others: Others,
+  others: OtherFlags,
 ): Warning[] {
   return prerequisites.flatMap(({ flag: key, variations }, index) => {
     const asked = others.flag(key)
@@ -244,7 +250,7 @@ function prerequisiteWarnings(
 
 /** Returns the variation that a flag serves to all users, if it is obvious. */
 function everybodyGets(flag: FlagDefinition, environment: string): string | undefined {
-  const { enabled, switchSchedule, targeting } = settingsIn(flag, environment)
+  const { enabled, switchSchedule, targeting } = getEffectiveSettings(flag, environment)
   const { offVariation, fallthrough, rules = [], overrides = {}, prerequisites = [] } = targeting
   if (switchSchedule.length > 0) return undefined
   if (!enabled) return offVariation
@@ -252,7 +258,7 @@ function everybodyGets(flag: FlagDefinition, environment: string): string | unde
   return fallthrough && 'variation' in fallthrough ? fallthrough.variation : undefined
 }
 
-function environmentWarnings(flag: FlagDefinition, others: Others): Warning[] {
+function environmentWarnings(flag: FlagDefinition, others: OtherFlags): Warning[] {
   const own = listEnvironments(flag)
   if (own.length === 0) return []
   const stored = others.flag(flag.key)

@@ -1,7 +1,7 @@
 import type { Confinement } from '../../base/confinement.ts'
 import { FlagsError } from '../../base/errors.ts'
 import { type Role, roles } from '../../base/roles.ts'
-import { defaultEnvironment, environmentsWith } from '../../evaluation/model/effective-settings.ts'
+import { defaultEnvironment, listOverridingEnvironments } from '../../evaluation/model/effective-settings.ts'
 import type { Flag } from '../../evaluation/model/model.ts'
 import type { Collection } from '../../replica/ports.ts'
 import { byCreation, type CreateTable, type Origin } from '../writes/register-table.ts'
@@ -203,6 +203,6 @@ export function environmentsLeft(
   const [environment = defaultEnvironment] = key.environments ?? []
   if (!flag || environment !== defaultEnvironment) return []
   return key.alert?.action === 'back'
-    ? environmentsWith(flag, 'fallthrough')
-    : environmentsWith(flag, 'enabled', 'switchSchedule')
+    ? listOverridingEnvironments(flag, 'fallthrough')
+    : listOverridingEnvironments(flag, 'enabled', 'switchSchedule')
 }

@@ -5,10 +5,10 @@ import type { Steps } from '../../base/pauses/steps.ts'
 import { recentDeletionMs, stampToWallMs } from '../../base/register.ts'
 import { allNamespaces, partName, resourceKey } from '../../base/register-keys.ts'
 import { noStamp } from '../../crdt/stamp.ts'
-import { referencesOf } from '../../evaluation/model/dependents.ts'
+import { collectReferences } from '../../evaluation/model/dependents.ts'
 import type { FlagDefinition, SegmentDefinition } from '../../evaluation/model/model.ts'
-import { stampIn } from '../../evaluation/model/version-order.ts'
-import { type Generation, othersOf } from '../../evaluation/ruleset/registers.ts'
+import { extractStamp } from '../../evaluation/model/version-order.ts'
+import { digestUnchanged, type Generation } from '../../evaluation/ruleset/registers.ts'
 import { createRuleset, type RegisterValue, type Ruleset } from '../../evaluation/ruleset/ruleset.ts'
 import type { Collection } from '../../replica/ports.ts'
 import type { ResourceModel, Stored } from '../model/resource-model.ts'
@@ -57,7 +57,7 @@ export function* rulesetAt<F extends FlagDefinition & Stored, S extends SegmentD
     const steps = kind === 'flag' ? registersAt(deps.flags, deps, question) : registersAt(deps.segments, deps, question)
     past.apply(yield* steps)
     const definition = kind === 'flag' ? past.flag(namespace, name) : past.segment(namespace, name)
-    const { flags = [], segments = [] } = definition ? referencesOf(definition) : {}
+    const { flags = [], segments = [] } = definition ? collectReferences(definition) : {}
     note('flag', flags)
     note('segment', segments)
     if (reached.size > pastReferencesMax) {
@@ -148,7 +148,7 @@ function replacedBy<D, T extends D & Stored>(
   const { birth = '', ended = '', parts = {} } = life ?? {}
   return model
     .split(parseLoggedDefinition<D>({ namespace, key }, definition), { birth, ended })
-    .map((register) => ({ ...register, stamp: parts[partName(register.key)] ?? stampIn(before ?? '') }))
+    .map((register) => ({ ...register, stamp: parts[partName(register.key)] ?? extractStamp(before ?? '') }))
 }
 
 /** Anyone with the mesh key could forge an entry of any shape. */
@@ -189,7 +189,10 @@ function writtenBy<D, T extends D & Stored>(
   const definition = parseLoggedDefinition<D>(entry, after)
   const life = entry.life ?? findGeneration(entry, history)
   const left = new Set(model.split(definition, life).map((register) => register.key))
-  const others = othersOf(life, new Map(named.map((name) => [partName(name), left.has(name) ? definition : null])))
+  const others = digestUnchanged(
+    life,
+    new Map(named.map((name) => [partName(name), left.has(name) ? definition : null])),
+  )
   const authorship = { ...life, by: actor.name, ...(others !== undefined && { others }) }
   return new Map(model.split(definition, authorship).map((register) => [register.key, register.value]))
 }

@@ -2,7 +2,7 @@ import { resourceKey, toRegisterKey } from '../../base/register-keys.ts'
 import { settingsPart } from '../../evaluation/ruleset/flag-version.ts'
 import type { Generation } from '../../evaluation/ruleset/registers.ts'
 import type { RegisterValue } from '../../evaluation/ruleset/ruleset.ts'
-import { stopRegister } from '../../evaluation/ruleset/stops.ts'
+import { createStopRegister } from '../../evaluation/ruleset/stops.ts'
 import type { LogEntry } from './log-entry.ts'
 
 export interface PastFlag {
@@ -39,7 +39,7 @@ export function overridingStops({ namespace, key, registers, since, current }: P
       // A deleted switch is missing if its entry has expired.
       if ((registers.get(switchKey(environment))?.stamp ?? overridden) !== overridden) return []
       const name = { namespace, key, environment, id: `past-${environment}` }
-      return { ...stopRegister(name, { action: 'off', held: false, except }), stamp }
+      return { ...createStopRegister(name, { action: 'off', held: false, except }), stamp }
     }),
   )
 }

@@ -1,7 +1,7 @@
 import { type Confinement, coverScope, focusScopes, includesAll } from '../../base/confinement.ts'
 import { FlagsError, type InputIssue } from '../../base/errors.ts'
 import { isObject } from '../../base/is-object.ts'
-import type { Others } from '../../evaluation/model/dependents.ts'
+import type { OtherFlags } from '../../evaluation/model/dependents.ts'
 import { defaultEnvironment } from '../../evaluation/model/effective-settings.ts'
 import type { LogEntry } from './log-entry.ts'
 
@@ -138,7 +138,7 @@ export class Permissions {
   }
 
   /** Returns the other flags as warnings may name them. */
-  others(others: Others): Others {
+  others(others: OtherFlags): OtherFlags {
     if (!this.environments) return others
     const seen = [...others.environments].filter(([name]) => this.seesEnvironment(name))
     const flag = (key: string) => {

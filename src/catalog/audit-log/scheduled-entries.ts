@@ -2,8 +2,8 @@ import { murmur128Half } from '../../base/hashing/murmur128.ts'
 import { stampToWallMs } from '../../base/register.ts'
 import type { Stamp } from '../../crdt/stamp.ts'
 import { parseInstant } from '../../evaluation/compile/time/instant.ts'
-import { type ScheduledInstant, scheduledInstants } from '../../evaluation/compile/time/scheduled-instants.ts'
-import { settingsIn } from '../../evaluation/model/effective-settings.ts'
+import { listScheduledInstants, type ScheduledInstant } from '../../evaluation/compile/time/scheduled-instants.ts'
+import { getEffectiveSettings } from '../../evaluation/model/effective-settings.ts'
 import type { FlagDefinition, SegmentDefinition } from '../../evaluation/model/model.ts'
 import type { LogEntry } from './log-entry.ts'
 
@@ -54,7 +54,7 @@ function describeReason(definition: FlagDefinition, atMs: number, registers: rea
   const [register = '', ...others] = registers
   const environment = /^switch\|(.+)$/.exec(register)?.[1]
   if (environment === undefined || others.length > 0) return 'A scheduled change took effect.'
-  const step = settingsIn(definition, environment).switchSchedule.find(({ at }) => parseInstant(at) === atMs)
+  const step = getEffectiveSettings(definition, environment).switchSchedule.find(({ at }) => parseInstant(at) === atMs)
   return `The schedule turned the flag ${step?.enabled ? 'on' : 'off'}.`
 }
 
@@ -76,7 +76,7 @@ export function withScheduled(entries: readonly LogEntry[], untilMs: number, rec
     if (!hasSchedule(entry)) return []
     const recurringFromMs = recurs ? Math.max(fromMs, untilMs - recurringMs) : untilMs
     const fromWhen = recurringFromMs < toMs ? recurringFromMs : undefined
-    return scheduledInstants(entry.after as FlagDefinition | SegmentDefinition, fromWhen)
+    return listScheduledInstants(entry.after as FlagDefinition | SegmentDefinition, fromWhen)
       .filter(({ atMs, registers }) => registers.length > 0 && atMs > fromMs && atMs < toMs)
       .map((instant) => scheduledEntry(entry, instant))
   })

@@ -1,7 +1,7 @@
 import { loggedResource, partName } from '../../base/register-keys.ts'
 import type { RegisterRecord } from '../../crdt/register.ts'
 import type { FlagDefinition } from '../../evaluation/model/model.ts'
-import { stampIn } from '../../evaluation/model/version-order.ts'
+import { extractStamp } from '../../evaluation/model/version-order.ts'
 import type { PartStamps } from '../../evaluation/ruleset/flag-version.ts'
 import { splitFlag } from '../../evaluation/ruleset/registers.ts'
 import { createRuleset } from '../../evaluation/ruleset/ruleset.ts'
@@ -36,7 +36,7 @@ export function createVersionFinder(
 ): VersionFinder {
   /** Returns the entry of a version's newest write, and some later ones, oldest first. */
   function entriesSince(resource: string, version: string): LogEntry[] {
-    const later = recordsAbout(resource).filter(({ stamp }) => stamp >= stampIn(version))
+    const later = recordsAbout(resource).filter(({ stamp }) => stamp >= extractStamp(version))
     const oldest = later.sort((a, b) => (a.stamp < b.stamp ? -1 : 1)).slice(0, laterEntriesMax)
     return oldest.map(read).filter((entry) => entry !== undefined)
   }

@@ -1,6 +1,6 @@
 import { isObject } from '../../base/is-object.ts'
 import { resourceKey } from '../../base/register-keys.ts'
-import { type DefinitionSource, referencesOf } from '../../evaluation/model/dependents.ts'
+import { collectReferences, type DefinitionSource } from '../../evaluation/model/dependents.ts'
 import type { FlagDefinition, SegmentDefinition } from '../../evaluation/model/model.ts'
 
 type Reference = readonly [kind: 'flag' | 'segment', namespace: string, key: string]
@@ -36,7 +36,7 @@ export function keptBy({ flags, segments, namespace, keys = [], written }: Skipp
     const definition = definitions.get(id)
     if (kept.has(id) || !definition) continue
     kept.add(id)
-    const references = referencesOf(definition)
+    const references = collectReferences(definition)
     for (const key of references.flags) left.push(['flag', home, key])
     for (const key of references.segments) left.push(['segment', home, key])
   }

@@ -2,10 +2,10 @@ import { copyToEnvironment } from '../../authoring/edits/copy-settings.ts'
 import type { Warning } from '../../authoring/warnings/warning.ts'
 import { FlagsError } from '../../base/errors.ts'
 import type { Steps, YieldEvery } from '../../base/pauses/steps.ts'
-import { defaultEnvironment, patchIn, settingsIn } from '../../evaluation/model/effective-settings.ts'
-import { renamedTo } from '../../evaluation/model/former-key.ts'
+import { defaultEnvironment, getEffectiveSettings, toFlagPatch } from '../../evaluation/model/effective-settings.ts'
+import { findRenameTarget } from '../../evaluation/model/former-key.ts'
 import type { FlagDefinition } from '../../evaluation/model/model.ts'
-import { flagReferences } from '../../evaluation/model/references.ts'
+import { collectFlagReferences } from '../../evaluation/model/references.ts'
 import type { Ruleset } from '../../evaluation/ruleset/ruleset.ts'
 import { placed } from '../model/broken-dependents.ts'
 import { environmentPatch } from '../model/environment-writes.ts'
@@ -91,7 +91,7 @@ function* planPatches(ruleset: Ruleset, scope: Scope, patches: Patches): Steps<E
   const changesVariations = patches.values().some(removesVariation)
   const intents = new Map<string, ReturnType<GetIntent>>()
   for (const [key, sent] of patches) {
-    const patch = patchIn(scope.environment, sent ?? {})
+    const patch = toFlagPatch(scope.environment, sent ?? {})
     intents.set(key, { ...intentOfPatch(patch, scope), named: namedByPatch(ruleset, scope, patch, changesVariations) })
     yield
   }
@@ -110,7 +110,7 @@ function planCopy(ruleset: Ruleset, scope: Scope, selected: Patches, from: strin
   if (!exists(from)) throw rejection('INVALID', 'query.from', `names "${from}", for which no flag has settings`)
   const named = namedByRequest(ruleset, scope)
   const isNew = !exists(to)
-  const allFlags = () => ruleset.flags(namespace).filter((flag) => !renamedTo(flag))
+  const allFlags = () => ruleset.flags(namespace).filter((flag) => !findRenameTarget(flag))
   return {
     patches: selected.size > 0 ? selected : new Map(allFlags().map(({ key }) => [key, {}])),
     getIntent: () => ({ named }),
@@ -125,7 +125,7 @@ function warnOfCopiedForks(
   to = defaultEnvironment,
 ): readonly Warning[] {
   const listSegments = (flag: object | null) =>
-    flagReferences(settingsIn(flag as FlagDefinition, to).targeting).segments
+    collectFlagReferences(getEffectiveSettings(flag as FlagDefinition, to).targeting).segments
   const [former, next] = [listSegments(before), listSegments(after)]
   const replacedForks = [...former.keys()].filter((name) => !next.has(name)).map((name) => parseForkKey(name, to))
   const foreign = [...next.keys()].filter(

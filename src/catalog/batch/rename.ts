@@ -1,9 +1,9 @@
 import { withRenamedReferences } from '../../authoring/edits/renamed.ts'
 import { FlagsError } from '../../base/errors.ts'
 import type { YieldEvery } from '../../base/pauses/steps.ts'
-import { forwarding, renamedTo } from '../../evaluation/model/former-key.ts'
+import { createForwardingFlag, findRenameTarget } from '../../evaluation/model/former-key.ts'
 import type { FlagDefinition } from '../../evaluation/model/model.ts'
-import { renameReason } from '../../evaluation/model/rename-reason.ts'
+import { formatRenameReason } from '../../evaluation/model/rename-reason.ts'
 import { sameJson } from '../../evaluation/model/values/same-json.ts'
 import type { Ruleset } from '../../evaluation/ruleset/ruleset.ts'
 import { withNewKey } from '../model/former-definition.ts'
@@ -39,18 +39,20 @@ export async function renameFlag(
   const flag = ruleset.flag(namespace, key)
   if (!flag) throw notThere('flag', key)
   checkPreconditions({ kind: 'flag', key, before: flag }, options)
-  const current = renamedTo(flag)
+  const current = findRenameTarget(flag)
   if (current !== undefined)
     throw new FlagsError('INVALID', `"${key}" is a former key of "${current}". Nothing was changed. Rename that flag.`)
   // A flag can get its former key back.
-  if (ruleset.flag(namespace, to) && renamedTo(ruleset.flag(namespace, to)) !== key)
+  if (ruleset.flag(namespace, to) && findRenameTarget(ruleset.flag(namespace, to)) !== key)
     throw new FlagsError('ALREADY_EXISTS', `There is already a flag "${to}". Nothing was changed.`)
   const renamed = withNewKey(withoutProvenance(flag), key, to) as FlagDefinition
 
   const forward = (stored: object | undefined) =>
-    stored && forwarding(stored as FlagDefinition, renamed, ruleset.startingOff(namespace))
+    stored && createForwardingFlag(stored as FlagDefinition, renamed, ruleset.startingOff(namespace))
   const follow = (stored: object | undefined) =>
-    renamedTo(stored as FlagDefinition) === key ? forward(stored) : stored && withRenamedReferences(stored, key, to)
+    findRenameTarget(stored as FlagDefinition) === key
+      ? forward(stored)
+      : stored && withRenamedReferences(stored, key, to)
   const revisions: Revision[] = [
     { kind: 'flag', namespace, key: to, revise: () => renamed },
     { kind: 'flag', namespace, key, revise: forward },
@@ -70,7 +72,7 @@ export async function renameFlag(
   return applyBatch(revisions, {
     ...withoutPreconditions(options),
     change: 'updated',
-    reason: renameReason(key, options.reason),
+    reason: formatRenameReason(key, options.reason),
     getIntent: (changed) => ({
       named: 'new-key',
       ...(changed.key === to && { takesStopsOf: [key], decide: () => 'keep' }),

@@ -2,13 +2,13 @@ import type { Now } from '../../base/clock.ts'
 import { recentDeletionMs, stampToWallMs } from '../../base/register.ts'
 import { resourceKey } from '../../base/register-keys.ts'
 import { isOnAt } from '../../evaluation/compile/time/schedule.ts'
-import { settingsIn } from '../../evaluation/model/effective-settings.ts'
-import { currentKey, forwarding, renamedTo } from '../../evaluation/model/former-key.ts'
+import { getEffectiveSettings } from '../../evaluation/model/effective-settings.ts'
+import { createForwardingFlag, findRenameTarget, resolveCurrentKey } from '../../evaluation/model/former-key.ts'
 import type { Flag, FlagDefinition } from '../../evaluation/model/model.ts'
-import { stopText } from '../../evaluation/model/stop.ts'
+import { describeStop } from '../../evaluation/model/stop.ts'
 import { canonicalJson } from '../../evaluation/model/values/canonical-json.ts'
 import type { Ruleset } from '../../evaluation/ruleset/ruleset.ts'
-import { type FlagStop, stopRegister } from '../../evaluation/ruleset/stops.ts'
+import { createStopRegister, type FlagStop } from '../../evaluation/ruleset/stops.ts'
 import type { Actor } from '../audit-log/log-entry.ts'
 import { unrestricted } from '../audit-log/permissions.ts'
 import { type Revision, withoutProvenance } from '../model/resource-change.ts'
@@ -62,7 +62,7 @@ export class StopSettler {
       const getIntent = () => ({ repairs: true })
       await applyBatch([{ kind: 'flag', namespace, key, revise }], { ...options, reason, change: 'updated', getIntent })
     }
-    const tombstones = this.#obsolete(namespace, key).map((obsolete) => stopRegister(obsolete, null))
+    const tombstones = this.#obsolete(namespace, key).map((obsolete) => createStopRegister(obsolete, null))
     if (tombstones.length > 0) await writes.write(tombstones, options)
   }
 
@@ -74,13 +74,13 @@ export class StopSettler {
     const { ruleset } = this.#deps
     const find = (name: string) => ruleset.flag(namespace, name)
     const id = resourceKey('flag', namespace, key)
-    const to = renamedTo(find(key))
+    const to = findRenameTarget(find(key))
     const known = this.#seenMarks.get(id)
     if (to === undefined && known === undefined) return undefined
     const { birth } = ruleset.generation('flag', namespace, key)
     const next = to ?? (known?.birth === birth ? known.to : key)
-    const current = currentKey(next, find)
-    const flag = current === key || renamedTo(find(current)) !== undefined ? undefined : find(current)
+    const current = resolveCurrentKey(next, find)
+    const flag = current === key || findRenameTarget(find(current)) !== undefined ? undefined : find(current)
     if (flag) this.#seenMarks.set(id, { to: next, birth })
     else this.#seenMarks.delete(id)
     return flag
@@ -90,7 +90,7 @@ export class StopSettler {
     const { ruleset } = this.#deps
     const former = ruleset.flag(namespace, key)
     const flag = this.#renamed(namespace, key)
-    return former && flag && forwarding(former, flag, ruleset.startingOff(namespace))
+    return former && flag && createForwardingFlag(former, flag, ruleset.startingOff(namespace))
   }
 
   #isOutdatedName(namespace: string, key: string): boolean {
@@ -129,7 +129,8 @@ export class StopSettler {
     if (stops.length === 0 || ruleset.overridden(namespace, key).length > 0) return []
     const { wallMs } = now()
     const flag = ruleset.flag(namespace, key)
-    if (flag) return stops.filter((stop) => stop.isOverruled && isOnAt(settingsIn(flag, stop.environment), wallMs))
+    if (flag)
+      return stops.filter((stop) => stop.isOverruled && isOnAt(getEffectiveSettings(flag, stop.environment), wallMs))
     const { parts = {}, gone = {} } = ruleset.generation('flag', namespace, key)
     const isOld = (stamp: string) => wallMs - stampToWallMs(stamp) > recentDeletionMs
     return Object.values({ ...parts, ...gone }).every(isOld) ? stops.filter(({ stamp }) => isOld(stamp)) : []
@@ -138,5 +139,5 @@ export class StopSettler {
 
 /** Leaves out the author, because keys that may not see authors can still read reasons. */
 function withoutAuthor(stop: FlagStop): string {
-  return stopText({ ...stop, by: undefined, reason: undefined })
+  return describeStop({ ...stop, by: undefined, reason: undefined })
 }

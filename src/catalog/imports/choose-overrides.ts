@@ -4,7 +4,7 @@ import { defaultEnvironment } from '../../evaluation/model/effective-settings.ts
 import type { SegmentDefinition } from '../../evaluation/model/model.ts'
 import { parseOverrideKey, toOverrideKey } from '../../evaluation/model/override-keys.ts'
 import { findReferencedSegments } from '../../evaluation/model/referenced-segments.ts'
-import { reachableFrom, segmentReferences } from '../../evaluation/model/references.ts'
+import { collectSegmentReferences, findReachable } from '../../evaluation/model/references.ts'
 import { hasSameMembers } from '../overrides/has-same-members.ts'
 import { isInitialized } from '../writes/declared-environments.ts'
 import { parseForkKey } from '../writes/links/fork-keys.ts'
@@ -43,10 +43,10 @@ export function* chooseOverrides(
     )
       differing.push(key)
   }
-  const nesting = candidates.filter((one) => segmentReferences(one).segments.size > 0)
+  const nesting = candidates.filter((one) => collectSegmentReferences(one).segments.size > 0)
   const listOuter = (key: string) =>
-    nesting.filter((one) => segmentReferences(one).segments.has(key)).map((one) => one.key)
-  return new Map([...reachableFrom(differing, listOuter)].map((key) => [key, toOverrideKey(key, environment)]))
+    nesting.filter((one) => collectSegmentReferences(one).segments.has(key)).map((one) => one.key)
+  return new Map([...findReachable(differing, listOuter)].map((key) => [key, toOverrideKey(key, environment)]))
 }
 
 /**
@@ -102,8 +102,8 @@ function findForksToKeep(
   environments: readonly string[],
 ): ReadonlySet<string> {
   const byKey = Map.groupBy(file, ({ key }) => key)
-  const listInner = (segment: SegmentDefinition) => [...segmentReferences(segment).segments.keys()]
+  const listInner = (segment: SegmentDefinition) => [...collectSegmentReferences(segment).segments.keys()]
   const forked = stored.flatMap(({ key }) => environments.flatMap((name) => parseForkKey(key, name) ?? []))
   const included = stored.filter(({ key }) => !byKey.has(key) && !parseOverrideKey(key)).flatMap(listInner)
-  return reachableFrom([...forked, ...included], (key) => byKey.get(key)?.flatMap(listInner) ?? [])
+  return findReachable([...forked, ...included], (key) => byKey.get(key)?.flatMap(listInner) ?? [])
 }

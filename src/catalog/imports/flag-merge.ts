@@ -3,8 +3,12 @@ import { withEnvironmentSettings } from '../../authoring/edits/with-settings.ts'
 import { withOwnRenamed } from '../../authoring/warnings/renamed-variations.ts'
 import type { Warning } from '../../authoring/warnings/warning.ts'
 import type { InputIssue } from '../../base/errors.ts'
-import { defaultEnvironment, listFlagEnvironments, settingsIn } from '../../evaluation/model/effective-settings.ts'
-import { ownSettings } from '../../evaluation/model/environment-view.ts'
+import {
+  defaultEnvironment,
+  getEffectiveSettings,
+  listFlagEnvironments,
+} from '../../evaluation/model/effective-settings.ts'
+import { readOwnSettings } from '../../evaluation/model/environment-view.ts'
 import type { FlagPropertyName } from '../../evaluation/model/flag-properties.ts'
 import { definitionProperties, pickProperties, targetingProperties } from '../../evaluation/model/flag-properties.ts'
 import type { EnvironmentSettings, FlagDefinition, Json, Serve, Targeting } from '../../evaluation/model/model.ts'
@@ -69,7 +73,7 @@ export class FlagMerge {
 
     const warnings: Warning[] = []
     const isForPages = ({ availableTo }: FlagDefinition) => availableTo?.includes('page') ?? true
-    const isLiveElsewhere = this.#others.some((name) => canBeOn(settingsIn(stored, name)))
+    const isLiveElsewhere = this.#others.some((name) => canBeOn(getEffectiveSettings(stored, name)))
     if (isLiveElsewhere && !this.#sources.has(defaultEnvironment) && isForPages(flag) !== isForPages(stored)) {
       flag = withoutUndefined({ ...flag, availableTo: stored.availableTo })
       const message = 'was not changed, because it also applies to other environments. Change it with flags-mesh set'
@@ -89,7 +93,7 @@ export class FlagMerge {
       }
     }
     for (const name of this.#others) {
-      if (!declared.includes(name) && !ownSettings(stored.environments, name).fallthrough) continue
+      if (!declared.includes(name) && !readOwnSettings(stored.environments, name).fallthrough) continue
       const replaced = findReplacedTargeting(stored, flag, name)
       if ('offVariation' in replaced && replaced.offVariation === undefined)
         return {
@@ -109,8 +113,8 @@ export class FlagMerge {
     const incoming = this.#file.variations
     // An environment that merely follows `default` also follows its values.
     const inUse = this.#others.map((name) =>
-      this.#sources.has(defaultEnvironment) && !canBeOn(ownSettings(stored.environments, name))
-        ? ownSettings(stored.environments, name)
+      this.#sources.has(defaultEnvironment) && !canBeOn(readOwnSettings(stored.environments, name))
+        ? readOwnSettings(stored.environments, name)
         : completeSettings(stored, name),
     )
     const used = new Set(inUse.flatMap((settings) => findServable(Object.keys(stored.variations), settings)))
@@ -126,7 +130,7 @@ export class FlagMerge {
       added.set(free, value)
     }
     // Another environment's file can also have variations that only a prerequisite refers to.
-    const isShared = this.#others.some((name) => ownSettings(stored.environments, name).fallthrough)
+    const isShared = this.#others.some((name) => readOwnSettings(stored.environments, name).fallthrough)
     const rest = (isShared ? Object.entries(stored.variations) : [...kept]).filter(([name]) => !added.has(name))
     // LaunchDarkly's SDKs identify variations by their position.
     const order = rest.length > 0 ? Object.keys(stored.variations) : []

@@ -1,7 +1,7 @@
 import { mapInSteps, type Steps } from '../../base/pauses/steps.ts'
-import { settingsIn } from '../../evaluation/model/effective-settings.ts'
+import { getEffectiveSettings } from '../../evaluation/model/effective-settings.ts'
 import type { FlagDefinition, SegmentDefinition } from '../../evaluation/model/model.ts'
-import { flagReferences } from '../../evaluation/model/references.ts'
+import { collectFlagReferences } from '../../evaluation/model/references.ts'
 import type { Sections } from '../batch/document-sections.ts'
 import { parseForkKey } from '../writes/links/fork-keys.ts'
 import type { Sources } from './flag-merge.ts'
@@ -27,7 +27,7 @@ export function* followForks(
     })
     if (forks.length === 0) continue
     const listUsed = (flag: FlagDefinition | undefined) =>
-      flag ? [...flagReferences(settingsIn(flag, environment).targeting).segments.keys()] : []
+      flag ? [...collectFlagReferences(getEffectiveSettings(flag, environment).targeting).segments.keys()] : []
     const usedByAny = new Set((yield* mapInSteps(ruleset.flags(namespace), listUsed)).flat())
     flags = yield* mapInSteps(flags, (flag) => {
       // A later import may have returned to `KEY`, so prefer what this flag, or else its environment, uses now.

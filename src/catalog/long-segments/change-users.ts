@@ -1,6 +1,6 @@
 import { FlagsError } from '../../base/errors.ts'
 import type { Segment } from '../../evaluation/model/model.ts'
-import { partKeyOf, partKeysOf } from '../../evaluation/model/part-keys.ts'
+import { readPartKeys, toPartKey } from '../../evaluation/model/part-keys.ts'
 import { type Revision, withoutProvenance } from '../model/resource-change.ts'
 import { joinParts, type SegmentBody, withParts } from '../model/segment-parts.ts'
 import { type UsersChange, withUsers } from '../model/user-lists.ts'
@@ -32,7 +32,7 @@ export async function changeUsers(
 ): Promise<ChangedUsers> {
   const { namespace, key } = named
   const stored = deps.ruleset.segment(namespace, key)
-  const hasParts = stored !== undefined && partKeysOf(stored).length > 0
+  const hasParts = stored !== undefined && readPartKeys(stored).length > 0
   // The store hides a segment that is itself a part.
   const getsParts = () =>
     stored &&
@@ -94,13 +94,13 @@ function changedBodies(
   change: UsersChange,
 ): ReadonlyMap<string, SegmentBody> {
   const { key, included: own = [] } = stored
-  const parts = partKeysOf(stored).map(read)
+  const parts = readPartKeys(stored).map(read)
   const before = parts.map((part) => part?.included ?? [])
   // A segment without parts has the users itself.
   const lists = withUsers(before, { ...change, add: [...own, ...change.add] })
   const bodies = new Map<string, SegmentBody>()
   for (const [index, included] of lists.entries()) {
-    const name = partKeyOf(key, index)
+    const name = toPartKey(key, index)
     if (included !== before[index] || !parts[index]) bodies.set(name, { key: name, included })
   }
   if (lists.length > parts.length || own.length > 0) bodies.set(key, withParts(withoutProvenance(stored), lists.length))

@@ -1,7 +1,7 @@
 import { type ErrorCode, FlagsError } from '../../base/errors.ts'
 import { isObject } from '../../base/is-object.ts'
 import type { Segment } from '../../evaluation/model/model.ts'
-import { partKeyOf, partKeysOf } from '../../evaluation/model/part-keys.ts'
+import { readPartKeys, toPartKey } from '../../evaluation/model/part-keys.ts'
 import { countCharacters, newListsMax } from '../model/user-lists.ts'
 
 /*
@@ -27,12 +27,12 @@ export function canGetParts(
 }
 
 function partKeys(key: string, count: number): readonly string[] {
-  return Array.from({ length: count }, (_, index) => partKeyOf(key, index))
+  return Array.from({ length: count }, (_, index) => toPartKey(key, index))
 }
 
 /** Returns whether a body adds or removes few users of a list. Parts could not store a user twice. */
 export function changesFewUsers(stored: Segment, body: unknown): boolean {
-  if (!isObject(body) || !Array.isArray(body.included) || partKeysOf(body).length > 0) return false
+  if (!isObject(body) || !Array.isArray(body.included) || readPartKeys(body).length > 0) return false
   const users = new Set<unknown>(body.included)
   if (users.size < body.included.length || !body.included.every((user) => typeof user === 'string')) return false
   const { size } = users.symmetricDifference(new Set(stored.included))

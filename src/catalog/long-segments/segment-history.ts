@@ -1,7 +1,7 @@
 import { FlagsError } from '../../base/errors.ts'
 import type { Steps } from '../../base/pauses/steps.ts'
 import type { Segment, SegmentDefinition } from '../../evaluation/model/model.ts'
-import { partKeysOf } from '../../evaluation/model/part-keys.ts'
+import { readPartKeys } from '../../evaluation/model/part-keys.ts'
 import type { LogEntry } from '../audit-log/log-entry.ts'
 import { joinParts } from '../model/segment-parts.ts'
 import type { ResourceStore } from '../writes/types.ts'
@@ -46,13 +46,14 @@ export function* readWholeVersion(
   if (!definition) return undefined
   const segment = { ...definition, namespace, key }
   const parts = new Map<string, SegmentDefinition | undefined>()
-  for (const part of partKeysOf(segment)) parts.set(part, yield* readStoredVersion(segments, namespace, part, version))
+  for (const part of readPartKeys(segment))
+    parts.set(part, yield* readStoredVersion(segments, namespace, part, version))
   return joinParts(segment, (part) => parts.get(part))
 }
 
 /** Returns the keys of all parts that a segment has or had. */
 function listPartKeys(history: readonly LogEntry[], stored: Segment | undefined): readonly string[] {
-  return [...new Set([...(stored ? [stored] : []), ...listDefinitions(history)].flatMap(partKeysOf))]
+  return [...new Set([...(stored ? [stored] : []), ...listDefinitions(history)].flatMap(readPartKeys))]
 }
 
 /** Reads one stored segment or part as of a version. Throws NOT_FOUND if its entry has expired. */

@@ -1,7 +1,7 @@
 import { isObject } from '../../base/is-object.ts'
 import type { Steps } from '../../base/pauses/steps.ts'
 import type { SegmentDefinition } from '../../evaluation/model/model.ts'
-import { partKeyOf, partKeysOf } from '../../evaluation/model/part-keys.ts'
+import { readPartKeys, toPartKey } from '../../evaluation/model/part-keys.ts'
 import type { ChangedDefinitions, LogPage, LogQuery, LogReader } from '../audit-log/change-log.ts'
 import type { LogEntry } from '../audit-log/log-entry.ts'
 import { decodeReplaced } from '../audit-log/replaced-definition.ts'
@@ -22,7 +22,7 @@ export function findOwner(
   const owner = findWholeKey(key, (name) => get(namespace, name))
   if (owner !== key) return owner
   return findWholeKey(key, (name) =>
-    listDefinitions(history(namespace, name)).find((earlier) => partKeysOf(earlier).includes(key)),
+    listDefinitions(history(namespace, name)).find((earlier) => readPartKeys(earlier).includes(key)),
   )
 }
 
@@ -99,7 +99,7 @@ export function withWholeEntries(log: LogReader, stored: StoredSegments): LogRea
   function whole(entry: LogEntry): LogEntry | undefined {
     if (entry.kind !== 'segment') return entry
     const key = findOwner(entry, stored)
-    for (let index = -1, one = key; one !== entry.key; one = partKeyOf(key, ++index))
+    for (let index = -1, one = key; one !== entry.key; one = toPartKey(key, ++index))
       if (log.findRegister({ ...entry, key: one })) return undefined
     return wholeEntry(entry, key)
   }
@@ -108,7 +108,7 @@ export function withWholeEntries(log: LogReader, stored: StoredSegments): LogRea
   function* findRelatedEntries({ part: _, ...write }: LogEntry): Steps<readonly LogEntry[]> {
     const { namespace, key } = write
     const found: LogEntry[] = []
-    for (let index = -1, one = key; ; one = partKeyOf(key, ++index)) {
+    for (let index = -1, one = key; ; one = toPartKey(key, ++index)) {
       yield
       const register = log.findRegister({ ...write, key: one })
       const entry = register === undefined ? undefined : log.entry(register)

@@ -2,9 +2,9 @@ import { findRollout } from '../../authoring/edits/keep-hashes.ts'
 import { promoteCatchAll } from '../../authoring/edits/promote-catch-all.ts'
 import { createSiblingRollout, findBucket, findRuleIndex } from '../../authoring/edits/rule-percentages.ts'
 import { withEnvironmentSettings } from '../../authoring/edits/with-settings.ts'
-import { defaultEnvironment, settingsIn } from '../../evaluation/model/effective-settings.ts'
+import { defaultEnvironment, getEffectiveSettings } from '../../evaluation/model/effective-settings.ts'
 import type { Condition, FlagDefinition, Rule, Serve, Targeting } from '../../evaluation/model/model.ts'
-import { weightsOf } from '../../evaluation/model/served.ts'
+import { resolveWeights } from '../../evaluation/model/served.ts'
 import { toBasisPoints } from '../../evaluation/model/values/percentage.ts'
 import { sameJson } from '../../evaluation/model/values/same-json.ts'
 import { applyMergePatch } from './merge-patch.ts'
@@ -21,7 +21,7 @@ export function applyRollout(
     const promoted = promoteCatchAll(flag, environment)
     return applyMergePatch(promoted, rolloutPatch(promoted, request, nowMs))
   }
-  const { rules = [] } = settingsIn(flag, environment).targeting
+  const { rules = [] } = getEffectiveSettings(flag, environment).targeting
   const index = findRuleIndex(rules, String(request.rule))
   const rule = rules[index]
   if (!rule) throw invalid('rule', `${request.rule} does not exist in ${environment}`)
@@ -55,9 +55,9 @@ function resizeBucket(rules: readonly Rule[], rule: Rule, request: RolloutReques
 
 /** Edits what a rule serves as if it were the default rule. */
 function splitRule(flag: FlagDefinition, { serve }: Rule, request: RolloutRequest, nowMs: number): Serve {
-  const { targeting } = settingsIn(flag, request.environment)
+  const { targeting } = getEffectiveSettings(flag, request.environment)
   const { offVariation } = targeting
-  const [only, ...others] = weightsOf(serve, nowMs)
+  const [only, ...others] = resolveWeights(serve, nowMs)
     .map(({ variation }) => variation)
     .filter((name) => name !== (offVariation ?? 'off') && flag.variations[name] !== false)
   const variation = request.variation ?? (others.length === 0 ? only : undefined)

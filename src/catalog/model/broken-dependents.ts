@@ -1,7 +1,7 @@
 import { dependentWarnings } from '../../authoring/warnings/renamed-variations.ts'
 import type { Warning } from '../../authoring/warnings/warning.ts'
 import { resourceKey } from '../../base/register-keys.ts'
-import { type DefinitionSource, flagsThatName } from '../../evaluation/model/dependents.ts'
+import { type DefinitionSource, findReferringFlags } from '../../evaluation/model/dependents.ts'
 import type { FlagDefinition } from '../../evaluation/model/model.ts'
 import { joinPath } from '../../evaluation/model/values/well-formed.ts'
 import type { ResourceChange } from './resource-change.ts'
@@ -20,7 +20,7 @@ type Varied = Pick<FlagDefinition, 'namespace' | 'key' | 'variations'>
 export function brokenBy(source: DefinitionSource, before: Varied, after: Varied, permissions?: FlagView): Warning[] {
   // Searching all flags would double the time of each write.
   if (hasAll(before, after)) return []
-  const dependents = flagsThatName(source, after.namespace, after.key)
+  const dependents = findReferringFlags(source, after.namespace, after.key)
   return dependentWarnings(after, permissions ? dependents.map((flag) => permissions.flag(flag)) : dependents)
 }
 

@@ -2,7 +2,11 @@ import { filterEnvironments } from '../../authoring/edits/switch-patches.ts'
 import type { Warning } from '../../authoring/warnings/warning.ts'
 import { isObject } from '../../base/is-object.ts'
 import { isOnAt } from '../../evaluation/compile/time/schedule.ts'
-import { defaultEnvironment, type EffectiveSettings, settingsIn } from '../../evaluation/model/effective-settings.ts'
+import {
+  defaultEnvironment,
+  type EffectiveSettings,
+  getEffectiveSettings,
+} from '../../evaluation/model/effective-settings.ts'
 import type { FlagDefinition, SwitchStep } from '../../evaluation/model/model.ts'
 import { joinPath } from '../../evaluation/model/values/well-formed.ts'
 
@@ -13,7 +17,7 @@ import { joinPath } from '../../evaluation/model/values/well-formed.ts'
 export function cancelSwitchSchedules(patch: object, stored: FlagDefinition, nowMs: number): object {
   function complete(settings: object, environment: string): object {
     if (!('enabled' in settings) || 'switchSchedule' in settings) return settings
-    const current = settingsIn(stored, environment)
+    const current = getEffectiveSettings(stored, environment)
     const pending = keepsSchedule(settings.enabled, current, nowMs) ? listPendingSteps(current, nowMs) : []
     return { ...settings, switchSchedule: pending.length > 0 ? pending : null }
   }
@@ -27,7 +31,7 @@ export function cancelSwitchSchedules(patch: object, stored: FlagDefinition, now
 /** Says what becomes of the pending steps if a merge patch sets a switch without mentioning its schedule. */
 export function warnOfSwitchSchedules(patch: unknown, stored: FlagDefinition, nowMs: number): readonly Warning[] {
   function warn(environment: string, enabled: boolean): Warning | [] {
-    const current = settingsIn(stored, environment)
+    const current = getEffectiveSettings(stored, environment)
     const pending = listPendingSteps(current, nowMs)
     const path = joinPath(
       environment === defaultEnvironment ? '' : joinPath('environments', environment),

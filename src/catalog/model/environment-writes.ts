@@ -1,7 +1,7 @@
 import { FlagsError } from '../../base/errors.ts'
 import { isObject } from '../../base/is-object.ts'
-import { defaultEnvironment, patchIn } from '../../evaluation/model/effective-settings.ts'
-import { ownSettings } from '../../evaluation/model/environment-view.ts'
+import { defaultEnvironment, toFlagPatch } from '../../evaluation/model/effective-settings.ts'
+import { readOwnSettings } from '../../evaluation/model/environment-view.ts'
 import { definitionProperties } from '../../evaluation/model/flag-properties.ts'
 import type { EnvironmentSettings, Flag } from '../../evaluation/model/model.ts'
 import { canonicalJson } from '../../evaluation/model/values/canonical-json.ts'
@@ -46,7 +46,7 @@ export function environmentReplaced(environment: string, body: unknown): (stored
   const isView = body.environment !== undefined
   return (stored) => {
     checkShared(stored, body)
-    const own = ownSettings(stored.environments, environment) as Record<string, unknown>
+    const own = readOwnSettings(stored.environments, environment) as Record<string, unknown>
     const inherited: Record<string, unknown> = { ...stored }
     const settings: Record<string, unknown> = {}
     for (const [name, value] of Object.entries(body)) {
@@ -80,7 +80,7 @@ export function environmentPatch(environment: string | undefined, body: unknown)
   if (!isObject(body)) throw malformed('', 'must be an object with the settings to change')
   const strange = Object.keys(body).find((name) => shared.has(name))
   if (strange !== undefined) throw sharedByAll(strange)
-  return patchIn(environment, body)
+  return toFlagPatch(environment, body)
 }
 
 function checkShared(current: Flag, body: Record<string, unknown>): void {

@@ -1,7 +1,7 @@
 import { withRenamedReferences, withSalt } from '../../authoring/edits/renamed.ts'
 import { isObject } from '../../base/is-object.ts'
 import type { Existing } from '../../evaluation/compile/check/check-references.ts'
-import { currentKey, renamedTo } from '../../evaluation/model/former-key.ts'
+import { findRenameTarget, resolveCurrentKey } from '../../evaluation/model/former-key.ts'
 
 /**
  * Returns the new key if an unvalidated definition has the former key of a flag, as in a file from before the rename.
@@ -13,8 +13,8 @@ export function findNewKey(
   key: unknown,
   body: unknown,
 ): string | undefined {
-  if (typeof key !== 'string' || !isObject(body) || renamedTo(body) !== undefined) return undefined
-  const current = currentKey(key, (name) => ruleset.flag(namespace, name))
+  if (typeof key !== 'string' || !isObject(body) || findRenameTarget(body) !== undefined) return undefined
+  const current = resolveCurrentKey(key, (name) => ruleset.flag(namespace, name))
   return current === key ? undefined : current
 }
 

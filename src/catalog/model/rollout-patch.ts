@@ -2,19 +2,19 @@ import { arrangeWeights } from '../../authoring/edits/arrange-weights.ts'
 import { isDefaultStickiness } from '../../authoring/edits/default-stickiness.ts'
 import { findRollout } from '../../authoring/edits/keep-hashes.ts'
 import { FlagsError, type IssueCause } from '../../base/errors.ts'
-import { isOnAt, weightsInForce } from '../../evaluation/compile/time/schedule.ts'
-import { patchIn, settingsIn } from '../../evaluation/model/effective-settings.ts'
-import { inEnvironment } from '../../evaluation/model/environment-view.ts'
-import { assignedAttribute, loseVariation, rulesForExisting } from '../../evaluation/model/existing-users.ts'
+import { computeCurrentWeights, isOnAt } from '../../evaluation/compile/time/schedule.ts'
+import { getEffectiveSettings, toFlagPatch } from '../../evaluation/model/effective-settings.ts'
+import { viewInEnvironment } from '../../evaluation/model/environment-view.ts'
+import { addExistingUsersRules, assignedAttribute, takesVariationAway } from '../../evaluation/model/existing-users.ts'
 import type { FlagDefinition, RolloutAlgorithm, Serve, Targeting, Weight } from '../../evaluation/model/model.ts'
 import { bucketsCount } from '../../evaluation/model/names.ts'
-import { weightsOf } from '../../evaluation/model/served.ts'
+import { resolveWeights } from '../../evaluation/model/served.ts'
 import {
-  fallthroughPatch,
+  createPercentageServe,
+  createWeightedServe,
+  findMainVariation,
   isInHundredths,
-  mainVariation,
-  percentageServe,
-  weightsServe,
+  toFallthroughPatch,
   withPercentage,
 } from '../../evaluation/model/values/percentage.ts'
 import { sameJson } from '../../evaluation/model/values/same-json.ts'
@@ -44,31 +44,31 @@ export interface RolloutRequest {
  */
 export function rolloutPatch(flag: FlagDefinition, request: RolloutRequest, nowMs: number): object {
   const { environment, keepExisting, algorithm, bucketBy, weights, at } = request
-  const targeting = inEnvironment(flag, environment)
+  const targeting = viewInEnvironment(flag, environment)
   const atMs = at === undefined ? nowMs : Date.parse(at)
   const stored = findRollout(targeting.fallthrough)
   const wanted = weights ?? buildWeights(flag, request, targeting, atMs)
-  const serve = weightsServe(
-    arrangeWeights(wanted, stored ? weightsOf(targeting.fallthrough, atMs) : []),
+  const serve = createWeightedServe(
+    arrangeWeights(wanted, stored ? resolveWeights(targeting.fallthrough, atMs) : []),
     targeting.fallthrough,
   )
   const isImplied = isDefaultStickiness({ algorithm: algorithm ?? stored?.algorithm, bucketBy })
   const keepsAttribute = bucketBy === undefined || (isImplied && stored?.bucketBy === undefined)
   const split = keepsAttribute ? serve : withAttribute(serve, bucketBy, at && targeting.fallthrough)
   const hashed = algorithm === undefined ? split : withAlgorithm(split, algorithm, targeting.fallthrough)
-  const fallthrough = at === undefined ? fallthroughPatch(hashed) : withStep(targeting.fallthrough, hashed, at)
+  const fallthrough = at === undefined ? toFallthroughPatch(hashed) : withStep(targeting.fallthrough, hashed, at)
   const patch: { fallthrough: object; rules?: object } = { fallthrough }
   if (isImplied)
     patch.fallthrough = { ...fallthrough, rollout: { ...findRollout(fallthrough as Serve), bucketBy: null } }
   if (keepExisting !== undefined) {
     const former = { flag, targeting, weights: currentWeights(targeting.fallthrough, nowMs) }
     // While the flag is off, nobody has the feature. A rule would later hand it to all existing users.
-    const isOn = isOnAt(settingsIn(flag, environment), nowMs)
+    const isOn = isOnAt(getEffectiveSettings(flag, environment), nowMs)
     // Stored variations can also differ from the current ones, for example after a user signs in.
-    if (keepExisting === assignedAttribute || (isOn && loseVariation(former, currentWeights(serve, nowMs))))
-      patch.rules = rulesForExisting(former, keepExisting, new Date(nowMs).toISOString())
+    if (keepExisting === assignedAttribute || (isOn && takesVariationAway(former, currentWeights(serve, nowMs))))
+      patch.rules = addExistingUsersRules(former, keepExisting, new Date(nowMs).toISOString())
   }
-  return patchIn(environment, patch)
+  return toFlagPatch(environment, patch)
 }
 
 /** Returns the merge patch that adds a step to the schedule of a fallthrough, or replaces the one at the same time. */
@@ -105,7 +105,7 @@ function buildWeights(
   nowMs: number,
 ): readonly Weight[] {
   const percentage = checkPercentage(request.percentage)
-  const { variation = mainVariation(flag) } = request
+  const { variation = findMainVariation(flag) } = request
   if (variation === undefined) {
     // A variation that all users have would leave its percentage, and the others would change.
     const served = currentWeights(targeting.fallthrough, nowMs).filter(({ weight }) => weight > 0)
@@ -114,7 +114,7 @@ function buildWeights(
     const advice = unserved.length > 0 ? `. No user gets these yet: ${unserved.join(', ')}` : ''
     throw invalid('variation', `is required, because the flag has no variation "on"${advice}`, { code: 'REQUIRED' })
   }
-  const serve = percentageServe(percentage, Object.keys(flag.variations), targeting, variation)
+  const serve = createPercentageServe(percentage, Object.keys(flag.variations), targeting, variation)
   if (typeof serve !== 'string') return serve.rollout.weights
   // Without an off variation, the other users keep the proportions of the other variations.
   const isKnown = Object.hasOwn(flag.variations, variation)
@@ -150,7 +150,7 @@ function currentWeights(serve: Serve | undefined, nowMs: number): readonly Weigh
   if (!serve || 'jsonLogic' in serve) return []
   return 'variation' in serve
     ? [{ variation: serve.variation, weight: bucketsCount }]
-    : weightsInForce(serve.rollout, nowMs)
+    : computeCurrentWeights(serve.rollout, nowMs)
 }
 
 export function invalid(path: string, message: string, cause?: IssueCause): FlagsError {

@@ -4,8 +4,8 @@ import { stampToWallMs } from '../../base/register.ts'
 import { ScheduleQueue } from '../../evaluation/compile/time/schedule-queue.ts'
 import {
   isRecurring,
+  listScheduledInstants,
   type ScheduledInstant,
-  scheduledInstants,
 } from '../../evaluation/compile/time/scheduled-instants.ts'
 import type { Flag, Segment } from '../../evaluation/model/model.ts'
 import type { AppliedChange, Ruleset } from '../../evaluation/ruleset/ruleset.ts'
@@ -64,7 +64,7 @@ export function createSchedule({ ruleset, now, delay, yieldEvery, onElapsed, onM
       const nowMs = now().wallMs
       const fixed = queue.set(name.join('|'), resource, nowMs)
       if (resource) {
-        const passed = hasMissedWindows(resource, nowMs) ? scheduledInstants(resource, windowsFromMs) : fixed
+        const passed = hasMissedWindows(resource, nowMs) ? listScheduledInstants(resource, windowsFromMs) : fixed
         for (const instant of passed) {
           const change = { kind, resource, ...instant }
           if (instant.atMs <= nowMs && instant.atMs > writtenMs(ruleset, change)) missed.push(change)

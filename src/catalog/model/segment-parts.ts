@@ -3,9 +3,9 @@ import { segmentBytesMax } from '../../base/limits.ts'
 import { mapInSteps, runAtOnce, type Steps } from '../../base/pauses/steps.ts'
 import { resourceKey } from '../../base/register-keys.ts'
 import type { Condition, Segment, SegmentDefinition } from '../../evaluation/model/model.ts'
-import { partKeyOf, partKeysOf, partMark } from '../../evaluation/model/part-keys.ts'
-import { digitsOf } from '../../evaluation/model/values/whole-numbers.ts'
-import { digestOf } from '../../evaluation/ruleset/flag-version.ts'
+import { partMark, readPartKeys, toPartKey } from '../../evaluation/model/part-keys.ts'
+import { replaceNonJson } from '../../evaluation/model/values/whole-numbers.ts'
+import { digestStamps } from '../../evaluation/ruleset/flag-version.ts'
 import { countCharacters, partCharactersMax, withOrderedUsers } from './user-lists.ts'
 
 /** Adding this many new users to a set takes up to a millisecond. */
@@ -22,16 +22,16 @@ export type ReadSegment = (key: string) => SegmentDefinition | undefined
  * changing its parts concurrently.
  */
 export function needsParts(body: unknown, stored: SegmentDefinition | undefined): body is SegmentBody {
-  if (!isObject(body) || partKeysOf(body).length > 0) return false
+  if (!isObject(body) || readPartKeys(body).length > 0) return false
   const { included = [] } = body
   if (!Array.isArray(included) || !included.every((user) => typeof user === 'string')) return false
-  if (stored && partKeysOf(stored).length > 0) return true
+  if (stored && readPartKeys(stored).length > 0) return true
   return included.length > 0 && exceedsRegister(body)
 }
 
 function exceedsRegister(body: Pick<SegmentBody, 'included'>): boolean {
   if (countCharacters(body.included) > segmentBytesMax) return true
-  const text = JSON.stringify(body, digitsOf)
+  const text = JSON.stringify(body, replaceNonJson)
   return text.length * 3 > segmentBytesMax && new TextEncoder().encode(text).length > segmentBytesMax
 }
 
@@ -41,12 +41,12 @@ export function findWholeKey(key: string, read: ReadSegment): string {
   if (at <= 0) return key
   const whole = key.slice(0, at)
   const segment = read(whole)
-  return segment && partKeysOf({ ...segment, key: whole }).includes(key) ? whole : key
+  return segment && readPartKeys({ ...segment, key: whole }).includes(key) ? whole : key
 }
 
 /** Returns a stored segment with the users of its parts. Its version is the newest one of them. */
 export function joinParts<S extends SegmentDefinition & Partial<Segment>>(segment: S, read: ReadSegment): S {
-  const keys = partKeysOf(segment)
+  const keys = readPartKeys(segment)
   if (keys.length === 0) return segment
   const parts = keys.map(read).filter((part) => part !== undefined)
   const users = runAtOnce(collectUsers([segment, ...parts]))
@@ -65,7 +65,7 @@ export function* collectUsers(segments: readonly (Pick<SegmentBody, 'included'> 
 
 /** Returns a stored segment without the references to its parts, and so without their users. */
 export function withoutParts<S extends SegmentBody>(segment: S): S {
-  const parts = partKeysOf(segment).length
+  const parts = readPartKeys(segment).length
   if (parts === 0) return segment
   const { if: condition, ...rest } = segment
   const [own] = (condition as { readonly any: readonly Condition[] }).any.slice(parts)
@@ -95,13 +95,13 @@ export function identifyUnchangedParts(
       return (change ? (change.after ?? undefined) : stored(namespace, name)) as Segment | undefined
     }
     const whole = findWholeKey(key, read)
-    const parts = partKeysOf({ ...read(whole), key: whole })
+    const parts = readPartKeys({ ...read(whole), key: whole })
     if (parts.length === 0) return undefined
     const stamps = [whole, ...parts].flatMap((name) => {
       const part = read(name)
       return part ? [[name, findChange(name) ? '' : part.version] as const] : []
     })
-    return digestOf(stamps)
+    return digestStamps(stamps)
   }
 }
 
@@ -116,11 +116,11 @@ function pickNewest(stored: readonly Partial<Segment>[]): Partial<Segment> {
 export function* splitUp(body: SegmentBody, read: ReadSegment): Steps<readonly [SegmentBody, ...SegmentBody[]]> {
   const { key, included = [] } = body
   const stored = read(key)
-  const before = (stored ? partKeysOf(stored) : []).map((part) => read(part)?.included ?? [])
+  const before = (stored ? readPartKeys(stored) : []).map((part) => read(part)?.included ?? [])
   const lists = exceedsRegister(body)
     ? yield* filled(before, included)
     : withOrderedUsers(before, [...new Set(included)])
-  const parts = lists.map((users, at) => ({ key: partKeyOf(key, at), included: users }))
+  const parts = lists.map((users, at) => ({ key: toPartKey(key, at), included: users }))
   return [withParts(body, parts.length), ...parts]
 }
 
@@ -146,6 +146,6 @@ function* filled(before: readonly (readonly string[])[], included: readonly stri
 /** Returns a segment that includes this number of parts, instead of its own users and its previous parts. */
 export function withParts(segment: SegmentBody, count: number): SegmentBody {
   const { included: _, if: condition, ...rest } = withoutParts(segment)
-  const parts = Array.from({ length: count }, (_, index) => ({ segment: partKeyOf(segment.key, index) }))
+  const parts = Array.from({ length: count }, (_, index) => ({ segment: toPartKey(segment.key, index) }))
   return { ...rest, if: { any: [...parts, ...(condition ? [condition] : [])] } }
 }

@@ -1,9 +1,9 @@
 import { unlinkOverrides } from '../../authoring/edits/repoint-segments.ts'
 import { findRelease, isSamePlan } from '../../authoring/releases/plan.ts'
 import { releaseState } from '../../authoring/releases/states.ts'
-import { pickTargeting, settingsIn } from '../../evaluation/model/effective-settings.ts'
+import { getEffectiveSettings, pickTargeting } from '../../evaluation/model/effective-settings.ts'
 import type { FlagDefinition } from '../../evaluation/model/model.ts'
-import { rolloutIn } from '../../evaluation/model/served.ts'
+import { findDefaultRollout } from '../../evaluation/model/served.ts'
 import { sameJson } from '../../evaluation/model/values/same-json.ts'
 import type { Lineage } from '../../evaluation/ruleset/envelope.ts'
 import type { Authorship } from '../../evaluation/ruleset/registers.ts'
@@ -32,13 +32,16 @@ export function traceLineage(
   const continues =
     (state === 'running' || state === 'suspended') &&
     releaseState(after, environment, nowMs) !== 'paused' &&
-    isSamePlan(findRelease(rolloutIn(before, environment)), findRelease(rolloutIn(after, environment)))
+    isSamePlan(
+      findRelease(findDefaultRollout(before, environment)),
+      findRelease(findDefaultRollout(after, environment)),
+    )
   return { follows: authorship.isAutomatic ? follows : undefined, began: continues ? began : undefined }
 }
 
 /** True if an environment's targeting only switches between shared segments and their overrides. */
 function onlyRepoints(before: FlagDefinition, after: FlagDefinition, environment: string): boolean {
-  const former = pickTargeting(settingsIn(before, environment).targeting)
-  const next = pickTargeting(settingsIn(after, environment).targeting)
+  const former = pickTargeting(getEffectiveSettings(before, environment).targeting)
+  const next = pickTargeting(getEffectiveSettings(after, environment).targeting)
   return !sameJson(former.rules, next.rules) && sameJson(unlinkOverrides(former), unlinkOverrides(next))
 }

@@ -3,8 +3,8 @@ import { FlagsError } from '../../base/errors.ts'
 import type { Steps } from '../../base/pauses/steps.ts'
 import type { Segment, SegmentDefinition } from '../../evaluation/model/model.ts'
 import { describeSegmentKey, parseOverrideKey, toSharedKey } from '../../evaluation/model/override-keys.ts'
-import { partKeysOf } from '../../evaluation/model/part-keys.ts'
-import { stampIn } from '../../evaluation/model/version-order.ts'
+import { readPartKeys } from '../../evaluation/model/part-keys.ts'
+import { extractStamp } from '../../evaluation/model/version-order.ts'
 import { type Revision, withoutProvenance } from '../model/resource-change.ts'
 import { needsParts, splitUp } from '../model/segment-parts.ts'
 import type { Catalog } from '../ports.ts'
@@ -58,7 +58,7 @@ export async function promoteOverride(
   const read = (name: string) => ruleset.segment(namespace, name)
   const body = { ...withoutProvenance(source), key: targetKey }
   const bodies = needsParts(body, read(targetKey)) ? await registers.yieldEvery(splitUp(body, read)) : [body]
-  const removed = targetKey === key ? [sourceKey, ...partKeysOf(read(sourceKey) ?? {})] : []
+  const removed = targetKey === key ? [sourceKey, ...readPartKeys(read(sourceKey) ?? {})] : []
   const revisions = [
     ...bodies.map((one): Revision => ({ kind: 'segment', namespace, key: one.key, revise: () => one })),
     ...removed.map((name): Revision => ({ kind: 'segment', namespace, key: name, revise: () => null })),
@@ -71,9 +71,9 @@ export async function promoteOverride(
 function* hasDiverged({ ruleset, segments }: Catalog, source: Segment, target: Segment): Steps<boolean> {
   const { namespace, key } = source
   const { birth } = ruleset.generation('segment', namespace, key)
-  if (stampIn(target.version) <= birth || hasSameMembers(source, target)) return false
+  if (extractStamp(target.version) <= birth || hasSameMembers(source, target)) return false
   // A long segment's history lacks its users, and only a promotion to an environment leaves the override in place.
-  if (!parseOverrideKey(target.key) || partKeysOf(ruleset.segment(namespace, key) ?? {}).length > 0) return true
+  if (!parseOverrideKey(target.key) || readPartKeys(ruleset.segment(namespace, key) ?? {}).length > 0) return true
   const history = yield* segments.readHistory(namespace, key, versionsMax)
   const promoted = history.find(({ version }) => version < target.version)
   return !hasSameMembers((promoted?.after ?? undefined) as SegmentDefinition | undefined, target)

@@ -1,5 +1,5 @@
-import { partKeysOf } from '../../evaluation/model/part-keys.ts'
-import { isOlder, stampDigits, stampIn } from '../../evaluation/model/version-order.ts'
+import { readPartKeys } from '../../evaluation/model/part-keys.ts'
+import { extractStamp, isOlder, stampDigits } from '../../evaluation/model/version-order.ts'
 import type { Ruleset } from '../../evaluation/ruleset/ruleset.ts'
 import type { ChangeLog } from '../audit-log/change-log.ts'
 
@@ -24,8 +24,8 @@ function hasSegmentVersion(
 ): boolean {
   const newest = ruleset.segmentVersion(namespace, key) ?? ruleset.generation('segment', namespace, key).gone?.segment
   if (newest === undefined || newest === version) return newest === version
-  const stamp = stampIn(version)
-  const stored = [key, ...partKeysOf({ ...ruleset.segment(namespace, key), key })]
+  const stamp = extractStamp(version)
+  const stored = [key, ...readPartKeys({ ...ruleset.segment(namespace, key), key })]
   const isLogged = stored.some((name) => log.findRegister({ namespace, kind: 'segment', key: name, version: stamp }))
   // With the same newest write, another version can lack an older one.
   return isLogged && isOlder(version, newest)
@@ -36,7 +36,7 @@ function hasFlagVersion({ ruleset, log }: KnownVersionDeps, namespace: string, k
   const { parts = {}, gone = {} } = ruleset.generation('flag', namespace, key)
   const stored: Readonly<Record<string, string>> = { ...gone, ...parts }
   const newest = Object.values(stored).reduce((later, stamp) => (stamp > later ? stamp : later), '')
-  if (newest < stampIn(version)) return false
+  if (newest < extractStamp(version)) return false
   // The prefix of a stamp accepts any later write.
   if (version.length < stampDigits) return true
   const wanted = log.findRegisters(namespace, 'flag', key, version)
@@ -44,6 +44,6 @@ function hasFlagVersion({ ruleset, log }: KnownVersionDeps, namespace: string, k
   const isAsNew = ([name, stamp]: [string, string]) => (stored[name] ?? '') >= stamp
   // A flag lists only recent deletions, but the deletion of the newest write must have been here.
   const isGone = ([name, stamp]: [string, string]) =>
-    (stored[name] === undefined && stamp !== stampIn(version)) || isAsNew([name, stamp])
+    (stored[name] === undefined && stamp !== extractStamp(version)) || isAsNew([name, stamp])
   return Object.entries(wanted.parts).every(isAsNew) && Object.entries(wanted.gone).every(isGone)
 }

@@ -1,6 +1,11 @@
 import { parseRegisterKey, resourceKey } from '../../base/register-keys.ts'
 import type { SegmentDefinition, Targeting } from '../../evaluation/model/model.ts'
-import { flagReferences, noReferences, type References, segmentReferences } from '../../evaluation/model/references.ts'
+import {
+  collectFlagReferences,
+  collectSegmentReferences,
+  noReferences,
+  type References,
+} from '../../evaluation/model/references.ts'
 import { openEnvelope, unpackData } from '../../evaluation/ruleset/envelope.ts'
 import type { RegisterValue, Ruleset } from '../../evaluation/ruleset/ruleset.ts'
 import { resourceOf } from '../writes/write-format.ts'
@@ -26,7 +31,9 @@ function readReferences(kind: 'flag' | 'segment', value: Uint8Array): References
   if (typeof envelope !== 'object') return noReferences
   try {
     const data = unpackData(envelope)
-    return kind === 'flag' ? flagReferences(data as Targeting) : segmentReferences(data as SegmentDefinition)
+    return kind === 'flag'
+      ? collectFlagReferences(data as Targeting)
+      : collectSegmentReferences(data as SegmentDefinition)
   } catch {
     // The data has not been validated yet. The ruleset reports what it cannot read.
     return noReferences

@@ -7,7 +7,7 @@ import { lintFlag, lintSegment, overlayChanges, type Warning } from '../../autho
 import { warningsOfCodeMax } from '../../base/limits.ts'
 import type { Steps, YieldEvery } from '../../base/pauses/steps.ts'
 import type { Existing } from '../../evaluation/compile/check/check-references.ts'
-import type { DefinitionSource, Others } from '../../evaluation/model/dependents.ts'
+import type { DefinitionSource, OtherFlags } from '../../evaluation/model/dependents.ts'
 import type { FlagDefinition, SegmentDefinition } from '../../evaluation/model/model.ts'
 import type { Ruleset } from '../../evaluation/ruleset/ruleset.ts'
 import type { Permissions } from '../audit-log/permissions.ts'
@@ -82,7 +82,7 @@ export function createWarningCollector({
   const ofOne = (
     flag: FlagDefinition,
     permissions: Permissions,
-    others: Others,
+    others: OtherFlags,
     result: Existing,
     former?: FlagDefinition,
   ) => [
@@ -114,7 +114,7 @@ export function createWarningCollector({
     yield
     const write = findSurroundings(ruleset, changes)
     yield
-    const others = new Map<string, Others>()
+    const others = new Map<string, OtherFlags>()
     for (const [name, own = []] of Object.entries(Object.groupBy(changes, ({ namespace }) => namespace))) {
       const flags = own.flatMap(({ kind, key, after }) => (kind === 'flag' ? [[key, after] as const] : []))
       const byKey = new Map(flags as [string, FlagDefinition | null][])

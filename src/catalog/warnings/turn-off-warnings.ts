@@ -1,8 +1,8 @@
 import type { Warning } from '../../authoring/warnings/warning.ts'
 import { abbreviateList } from '../../base/text/list-text.ts'
-import { flagsThatName } from '../../evaluation/model/dependents.ts'
-import { defaultEnvironment, settingsIn } from '../../evaluation/model/effective-settings.ts'
-import { renamedTo } from '../../evaluation/model/former-key.ts'
+import { findReferringFlags } from '../../evaluation/model/dependents.ts'
+import { defaultEnvironment, getEffectiveSettings } from '../../evaluation/model/effective-settings.ts'
+import { findRenameTarget } from '../../evaluation/model/former-key.ts'
 import type { FlagDefinition, Prerequisite } from '../../evaluation/model/model.ts'
 import type { Permissions } from '../audit-log/permissions.ts'
 import type { Catalog } from '../ports.ts'
@@ -21,16 +21,19 @@ export function turnOffWarnings(
   const named = new Set([before, after, ...written.values()].flatMap((flag) => Object.keys(flag?.environments ?? {})))
   const environments = [defaultEnvironment, ...named, ...ruleset.others(after.namespace).environments.keys()]
   const off = environments.filter(
-    (name) => permissions.seesEnvironment(name) && settingsIn(before, name).enabled && !settingsIn(after, name).enabled,
+    (name) =>
+      permissions.seesEnvironment(name) &&
+      getEffectiveSettings(before, name).enabled &&
+      !getEffectiveSettings(after, name).enabled,
   )
   if (off.length === 0) return []
-  const unwritten = flagsThatName(ruleset, after.namespace, after.key).filter(({ key }) => !written.has(key))
+  const unwritten = findReferringFlags(ruleset, after.namespace, after.key).filter(({ key }) => !written.has(key))
   const candidates = [...unwritten, ...written.values().filter((flag) => flag !== null)]
-  const others = candidates.filter((flag) => renamedTo(flag) === undefined)
+  const others = candidates.filter((flag) => findRenameTarget(flag) === undefined)
   const stopped = others.filter((flag) =>
     off.some((name) => {
-      const { enabled, targeting } = settingsIn(permissions.flag(flag), name)
-      const { offVariation = '' } = settingsIn(after, name).targeting
+      const { enabled, targeting } = getEffectiveSettings(permissions.flag(flag), name)
+      const { offVariation = '' } = getEffectiveSettings(after, name).targeting
       const isMet = ({ flag, variations, enabled }: Prerequisite) =>
         flag !== after.key || (variations.includes(offVariation) && !enabled)
       return enabled && !(targeting.prerequisites ?? []).every(isMet)

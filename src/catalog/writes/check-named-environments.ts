@@ -3,10 +3,10 @@ import { withEnvironmentSettings } from '../../authoring/edits/with-settings.ts'
 import { findRenamedVariations, withOwnRenamed, withRenamed } from '../../authoring/warnings/renamed-variations.ts'
 import type { Warning } from '../../authoring/warnings/warning.ts'
 import { resourceKey } from '../../base/register-keys.ts'
-import { defaultEnvironment, settingsIn } from '../../evaluation/model/effective-settings.ts'
-import { renamedTo } from '../../evaluation/model/former-key.ts'
+import { defaultEnvironment, getEffectiveSettings } from '../../evaluation/model/effective-settings.ts'
+import { findRenameTarget } from '../../evaluation/model/former-key.ts'
 import type { FlagDefinition, Targeting } from '../../evaluation/model/model.ts'
-import { flagReferences } from '../../evaluation/model/references.ts'
+import { collectFlagReferences } from '../../evaluation/model/references.ts'
 import { canBeOn } from '../../evaluation/model/stop.ts'
 import { sameJson } from '../../evaluation/model/values/same-json.ts'
 import { joinPath } from '../../evaluation/model/values/well-formed.ts'
@@ -59,7 +59,7 @@ function findUnnamed(
   const toPath = (name: string) => joinPath('environments', name)
   const unknown = named.environments.filter((name) => ruleset.environment(namespace, name) !== name)
   if (unknown.length > 0) return reject(unknown.map(toPath), `does not exist. Create it, or use ${known()}`)
-  if (!change.before || renamedTo(change.before) !== undefined) return []
+  if (!change.before || findRenameTarget(change.before) !== undefined) return []
 
   const after = change.after as FlagDefinition
   const { before, usesRemoved } = applyLosses(change, losses)
@@ -126,7 +126,7 @@ function isSwitched(before: FlagDefinition, after: FlagDefinition): boolean {
 
 /** Returns the settings that decide what an environment serves. */
 function servedSettings(flag: FlagDefinition, environment: string): object {
-  const settings = settingsIn(flag, environment)
+  const settings = getEffectiveSettings(flag, environment)
   const { enabled, switchSchedule, targeting } = settings
   return canBeOn(settings)
     ? { enabled, switchSchedule, ...completeTargeting(settings) }
@@ -134,7 +134,7 @@ function servedSettings(flag: FlagDefinition, environment: string): object {
 }
 
 function usesDeleted(settings: Targeting, namespace: string, deleted: ReadonlySet<string>): boolean {
-  const references = flagReferences(settings)
+  const references = collectFlagReferences(settings)
   return (['flag', 'segment'] as const).some((kind) =>
     references[`${kind}s`].keys().some((key) => deleted.has(resourceKey(kind, namespace, key))),
   )

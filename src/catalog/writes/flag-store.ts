@@ -1,7 +1,7 @@
 import { withSalt } from '../../authoring/edits/renamed.ts'
 import { isObject } from '../../base/is-object.ts'
-import { defaultEnvironment, patchIn } from '../../evaluation/model/effective-settings.ts'
-import { currentKey } from '../../evaluation/model/former-key.ts'
+import { defaultEnvironment, toFlagPatch } from '../../evaluation/model/effective-settings.ts'
+import { resolveCurrentKey } from '../../evaluation/model/former-key.ts'
 import type { Flag, FlagDefinition } from '../../evaluation/model/model.ts'
 import type { Ruleset } from '../../evaluation/ruleset/ruleset.ts'
 import { environmentPatch, environmentReplaced, findViewedEnvironment } from '../model/environment-writes.ts'
@@ -109,7 +109,7 @@ export function followRename(
   key: string,
   { onRenamed }: WriteOptions,
 ): string {
-  const current = currentKey(key, (name) => ruleset.flag(namespace, name))
+  const current = resolveCurrentKey(key, (name) => ruleset.flag(namespace, name))
   if (current !== key) onRenamed?.(key, current)
   return current
 }
@@ -125,7 +125,7 @@ function defining(body: unknown, options: WriteOptions): WriteOptions {
 
 function intentOfSettings(environment: string, settings: unknown): SwitchIntent {
   if (!isObject(settings)) return {}
-  const patch = patchIn(environment, { enabled: settings.enabled })
+  const patch = toFlagPatch(environment, { enabled: settings.enabled })
   // The flag as seen in an environment also shows what it inherits.
   return settings.environment === undefined
     ? intentOfPatch(patch)

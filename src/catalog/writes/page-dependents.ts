@@ -1,8 +1,8 @@
 import type { Existing } from '../../evaluation/compile/check/check-references.ts'
-import { isForPages } from '../../evaluation/model/available-to.ts'
-import { flagDependents, referenceFinder, referencesOf } from '../../evaluation/model/dependents.ts'
+import { isAvailableToBrowsers } from '../../evaluation/model/available-to.ts'
+import { collectReferences, createReferenceFinder, findFlagDependents } from '../../evaluation/model/dependents.ts'
 import type { FlagDefinition } from '../../evaluation/model/model.ts'
-import { reachableFrom } from '../../evaluation/model/references.ts'
+import { findReachable } from '../../evaluation/model/references.ts'
 import type { ResourceChange } from '../model/resource-change.ts'
 import { type Finding, type PendingWrite, previewResult } from './pending-write.ts'
 
@@ -20,14 +20,14 @@ export function* checkPageDependents(write: PendingWrite): Iterable<Finding | un
   if (hiding.length === 0) return
   const result = previewResult(write)
   for (const [namespace, changes] of Map.groupBy(hiding, (change) => change.namespace)) {
-    const pageFlags = write.others.flags(namespace).filter(isForPages)
+    const pageFlags = write.others.flags(namespace).filter(isAvailableToBrowsers)
     const pages = { flags: () => pageFlags, segments: () => [] }
-    const isReferenced = write.isSingle ? () => true : referenceFinder(pages)
+    const isReferenced = write.isSingle ? () => true : createReferenceFinder(pages)
     const published = new Map(changes.flatMap((change) => (change.before ? [[change.key, change] as const] : [])))
     const kept = new Set<string>()
     for (const change of changes) {
       if (kept.has(change.key) || !isReferenced('flag', namespace, change.key)) continue
-      const [dependent] = flagDependents(pages, namespace, change.key)
+      const [dependent] = findFlagDependents(pages, namespace, change.key)
       yield
       if (!dependent) continue
       const needed = serverFlagsBehind(result, change.after).map((key) => published.get(key))
@@ -46,18 +46,18 @@ export function* checkPageDependents(write: PendingWrite): Iterable<Finding | un
 function hidesFlag(change: ResourceChange): change is FlagChange {
   if (change.kind !== 'flag' || !change.after) return false
   const { before, after } = change as FlagChange
-  return !isForPages(after) && (!before || isForPages(before))
+  return !isAvailableToBrowsers(after) && (!before || isAvailableToBrowsers(before))
 }
 
 /** Returns the keys of the flags for servers only that an evaluation of this flag needs, including its own. */
 function serverFlagsBehind(result: Existing, { namespace, key }: FlagDefinition): readonly string[] {
   const serverFlag = (name: string) => {
     const flag = result.flag(namespace, name)
-    return flag && !isForPages(flag) ? flag : undefined
+    return flag && !isAvailableToBrowsers(flag) ? flag : undefined
   }
-  const reached = reachableFrom([key], (name) => {
+  const reached = findReachable([key], (name) => {
     const flag = serverFlag(name)
-    return flag ? referencesOf(flag).flags : []
+    return flag ? collectReferences(flag).flags : []
   })
   return [...reached].filter(serverFlag)
 }

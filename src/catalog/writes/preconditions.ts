@@ -1,5 +1,5 @@
 import { FlagsError } from '../../base/errors.ts'
-import { stampIn } from '../../evaluation/model/version-order.ts'
+import { extractStamp } from '../../evaluation/model/version-order.ts'
 import type { ChangeLog } from '../audit-log/change-log.ts'
 import type { WriteOptions } from './write-options.ts'
 
@@ -42,7 +42,7 @@ export function checkAllPreconditions(
   for (const target of targets) checkPreconditions(target, expected, (version) => version <= (ifMatch ?? ''))
   if (ifMatch === undefined || ifMatch === '*' || targets.some(({ before }) => before?.version === ifMatch)) return
   // The client may have seen changes that have not reached this node.
-  if (log.hasWrite(stampIn(ifMatch))) return
+  if (log.hasWrite(extractStamp(ifMatch))) return
   const message = `This node does not have the version ${ifMatch}. Nothing was changed. Read the flags again.`
   throw new FlagsError('VERSION_MISMATCH', message)
 }

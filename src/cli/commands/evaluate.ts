@@ -3,7 +3,7 @@ import { describeStep, locateStep } from '../../authoring/description/step-words
 import { isObject } from '../../base/is-object.ts'
 import { printable } from '../../base/text/printable.ts'
 import { UsageError } from '../../config/option-parser.ts'
-import { decisiveSteps } from '../../evaluation/compile/explain/decisive-steps.ts'
+import { pickDecisiveSteps } from '../../evaluation/compile/explain/decisive-steps.ts'
 import type { Step } from '../../evaluation/compile/explain/trace.ts'
 import { defaultEnvironment } from '../../evaluation/model/effective-settings.ts'
 import { toSharedKey } from '../../evaluation/model/override-keys.ts'
@@ -94,7 +94,7 @@ export function addEvaluateCommands(program: Command, start: Start): void {
         await print(
           response,
           () =>
-            `${formatTable((options.all ? steps : decisiveSteps(steps)).map((step) => stepRow(step, steps)))}\n${formatTable(toRows(result))}`,
+            `${formatTable((options.all ? steps : pickDecisiveSteps(steps)).map((step) => stepRow(step, steps)))}\n${formatTable(toRows(result))}`,
         )
         reportDifferences(session, result.environment, differsIn)
         if (options.at === undefined)

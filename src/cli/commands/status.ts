@@ -4,7 +4,7 @@ import { pluralize } from '../../authoring/description/words.ts'
 import { clusterNow } from '../../base/cluster-clock.ts'
 import { allNamespaces } from '../../base/register-keys.ts'
 import { abbreviateList } from '../../base/text/list-text.ts'
-import { stopText } from '../../evaluation/model/stop.ts'
+import { describeStop } from '../../evaluation/model/stop.ts'
 import type { CompanyStatus } from '../../schemas/overview.ts'
 import type { ApiResponse } from '../../schemas/responses.ts'
 import { addConnectionOptions, type Start } from '../connection/session.ts'
@@ -40,7 +40,7 @@ export function addStatusCommand(program: Command, start: Start): void {
       const sections = () => [
         section(
           'Stopped flags',
-          company.stops.map((stop) => [formatQualifiedKey(stop), stopText(stop, formatUtcTime(stop.at))]),
+          company.stops.map((stop) => [formatQualifiedKey(stop), describeStop(stop, formatUtcTime(stop.at))]),
         ),
         section(
           'Running releases',

@@ -1,4 +1,4 @@
-import { renamedTo } from '../../evaluation/model/former-key.ts'
+import { findRenameTarget } from '../../evaluation/model/former-key.ts'
 import type { Flag } from '../../evaluation/model/model.ts'
 import { readFlagsByKey } from './read-pages.ts'
 import type { Session } from './session.ts'
@@ -9,7 +9,7 @@ export async function followRenames(
   named: readonly string[],
 ): Promise<{ readonly keys: readonly string[]; readonly flags: readonly Flag[] }> {
   const flags = await readFlagsByKey(session, named)
-  const renamed = new Map(flags.map((flag) => [flag.key, renamedTo(flag)]))
+  const renamed = new Map(flags.map((flag) => [flag.key, findRenameTarget(flag)]))
   const keys = named.map((key) => renamed.get(key) ?? key)
   if (keys.every((key, index) => key === named[index])) return { keys, flags }
   for (const [key, to] of renamed) if (to) session.warn(`${key} was renamed, so the change applies to ${to}`)

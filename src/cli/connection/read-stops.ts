@@ -1,5 +1,5 @@
 import { printable } from '../../base/text/printable.ts'
-import { stopText } from '../../evaluation/model/stop.ts'
+import { describeStop } from '../../evaluation/model/stop.ts'
 import type { ListedStop } from '../../schemas/stops.ts'
 import { formatUtcTime } from '../output/ago.ts'
 import { readAvailable, readOptional } from './read-optional.ts'
@@ -25,7 +25,7 @@ function buildQuery({ namespace, environment }: Session, key: string | undefined
 
 /** Returns `pay is stopped: ann turned it off in qa at 2027-01-31 10:00 UTC (slow queries).` */
 export function formatStop(stop: ListedStop): string {
-  return `${printable(stop.key)} is stopped: ${stopText(stop, formatUtcTime(stop.at))}.`
+  return `${printable(stop.key)} is stopped: ${describeStop(stop, formatUtcTime(stop.at))}.`
 }
 
 /** Returns the advice for a stopped release. */

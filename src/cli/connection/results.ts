@@ -1,8 +1,8 @@
 import { isProduction } from '../../base/production.ts'
 import { abbreviateList } from '../../base/text/list-text.ts'
 import { printable } from '../../base/text/printable.ts'
-import { defaultEnvironment, settingsIn } from '../../evaluation/model/effective-settings.ts'
-import { renamedTo } from '../../evaluation/model/former-key.ts'
+import { defaultEnvironment, getEffectiveSettings } from '../../evaluation/model/effective-settings.ts'
+import { findRenameTarget } from '../../evaluation/model/former-key.ts'
 import type { Flag } from '../../evaluation/model/model.ts'
 import { canBeOn } from '../../evaluation/model/stop.ts'
 import type { ApiResponse } from '../../schemas/responses.ts'
@@ -57,7 +57,7 @@ export class Results {
     )
     // The write has succeeded, also if its flag is deleted by now.
     const read = await Promise.all(names.map((name) => readFlag(api, name).catch(() => undefined)))
-    const found = read.filter((one) => one !== undefined).filter(({ flag }) => renamedTo(flag) === undefined)
+    const found = read.filter((one) => one !== undefined).filter(({ flag }) => findRenameTarget(flag) === undefined)
     const hasSeveralNamespaces = new Set(this.#written.map(({ namespace }) => namespace)).size > 1
     const lines = found.flatMap(({ flag, environments }) => {
       const name = hasSeveralNamespaces ? `${flag.key} (namespace ${flag.namespace})` : flag.key
@@ -82,7 +82,7 @@ export class Results {
     const isInitialized = all.some(({ shared }) => shared)
     const isDoubtful = !isInitialized && this.#changed.isDisjointFrom(this.#named)
     const isShown = ({ name, startsOff }: Environments[number]) =>
-      this.#named.size === 0 ? startsOff || !isInitialized : isDoubtful && canBeOn(settingsIn(flag, name))
+      this.#named.size === 0 ? startsOff || !isInitialized : isDoubtful && canBeOn(getEffectiveSettings(flag, name))
     const others = all.filter(isShown).map(({ name }) => name)
     return [...new Set([...others, ...this.#changed]).difference(this.#named), ...this.#named]
   }

@@ -2,7 +2,7 @@ import { parseItems } from '../../base/text/list-text.ts'
 import { UsageError } from '../../config/option-parser.ts'
 import { operatorNames } from '../../evaluation/model/operator-names.ts'
 import { areSimilar } from '../../evaluation/model/values/similar-names.ts'
-import { ambiguousComma, comparedValues, parseValues } from '../../evaluation/model/values/typed-values.ts'
+import { explainAmbiguousComma, listComparedValues, parseValues } from '../../evaluation/model/values/typed-values.ts'
 import { findLongNumber, parseDefinition } from '../../evaluation/model/values/whole-numbers.ts'
 
 /** Operators as other languages write them. */
@@ -58,7 +58,7 @@ export function parseCondition(text: string, rules: unknown): unknown {
     )
   const isOperator = (operatorNames as readonly string[]).includes(typed)
   if (list === undefined) return attribute === 'segment' && !isOperator ? { segment: typed } : { attribute, op }
-  const values = parseValues(list, { op, known: comparedValues(rules, attribute) })
+  const values = parseValues(list, { op, known: listComparedValues(rules, attribute) })
   if (typeof values === 'string') throw new UsageError(`The value of ${attribute} ${op} ${values}, not ${list}.`)
   const hasTexts = values.some((value) => typeof value === 'string')
   if (op !== 'eqJson' && hasTexts && parseItems(list).some(({ separator }) => separator === ';'))
@@ -71,8 +71,8 @@ export function parseCondition(text: string, rules: unknown): unknown {
 /** Warns about a valid condition that probably does not mean what the user intended. */
 export function findConditionMistakes(text: string, rules: unknown): string[] {
   const [name = '', typed = '', ...values] = text.trim().split(/\s+/)
-  const comparison = { op: parseOperator(typed) ?? typed, known: comparedValues(rules, name) }
-  const comma = ambiguousComma(values.join(' '), comparison)
+  const comparison = { op: parseOperator(typed) ?? typed, known: listComparedValues(rules, name) }
+  const comma = explainAmbiguousComma(values.join(' '), comparison)
   const found = [...severalConditions(text), ...(comma === undefined ? [] : [`the value of ${name} ${typed} ${comma}`])]
   if (/^user(?:_?id)?$/i.test(name)) found.push(`${name} is an attribute. To match the user, use targetingKey`)
   if (name === 'segment' && values.length > 0)

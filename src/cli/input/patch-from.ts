@@ -5,7 +5,7 @@ import { UsageError } from '../../config/option-parser.ts'
 import type { FlagType, Json } from '../../evaluation/model/model.ts'
 import { flagDocumentSchema } from '../../evaluation/model/schema.ts'
 import { parsePercentage } from '../../evaluation/model/values/percentage.ts'
-import { parseJson, parseTyped, plainValue } from '../../evaluation/model/values/typed-values.ts'
+import { parseJson, parsePlainValue, parseTyped } from '../../evaluation/model/values/typed-values.ts'
 
 /**
  * Converts `path=value`, such as `environments.qa.enabled=true`, to a merge patch (RFC 7396). The property decides the
@@ -68,7 +68,7 @@ function parsePropertyValue(names: readonly string[], text: string): unknown {
   // One attribute can be named "userId,deviceId", but two are more likely.
   if (names.at(-1) === 'bucketBy' && typeof json === 'string' && items.length > 1) return items
   const readings = [
-    typeof json === 'number' ? plainValue(text) : json,
+    typeof json === 'number' ? parsePlainValue(text) : json,
     text,
     parseNumber(text),
     parseTyped(text, 'boolean'),

@@ -2,7 +2,7 @@ import type { Warning } from '../../authoring/warnings/warning.ts'
 import { BoundedCache } from '../../base/cache/bounded-cache.ts'
 import type { Scope } from '../../base/scope.ts'
 import { abbreviateList } from '../../base/text/list-text.ts'
-import { settingsIn } from '../../evaluation/model/effective-settings.ts'
+import { getEffectiveSettings } from '../../evaluation/model/effective-settings.ts'
 import type { FlagDefinition, Serve } from '../../evaluation/model/model.ts'
 import type { Ruleset } from '../../evaluation/ruleset/ruleset.ts'
 import { type AnonymousCount, type AnonymousCounter, addCount, noRequests } from './anonymous-count.ts'
@@ -92,10 +92,10 @@ function suggestFix({ hasSessions }: Requests): string {
 
 /** Returns the path of the first percentage that needs a `targetingKey`, or undefined. */
 function percentageByUser(flag: FlagDefinition, environment: string): string | undefined {
-  const { targeting, pathOf } = settingsIn(flag, environment)
+  const { targeting, locate } = getEffectiveSettings(flag, environment)
   const index = (targeting.rules ?? []).findIndex(({ serve }) => needsUser(serve))
-  if (needsUser(targeting.fallthrough)) return pathOf('fallthrough')
-  return index < 0 ? undefined : `${pathOf('rules')}[${index}].serve`
+  if (needsUser(targeting.fallthrough)) return locate('fallthrough')
+  return index < 0 ? undefined : `${locate('rules')}[${index}].serve`
 }
 
 function needsUser(serve: Serve | undefined): boolean {

@@ -1,4 +1,4 @@
-import { type Assignment, assignmentOf } from '../../evaluation/compile/serve/split.ts'
+import { type Assignment, findAssignment } from '../../evaluation/compile/serve/split.ts'
 import type { EvaluationContext, Reason } from '../../evaluation/model/model.ts'
 import type { CompiledFlag } from '../../evaluation/ruleset/ruleset.ts'
 import type { ResultCounts } from './buffered-counts.ts'
@@ -41,7 +41,7 @@ export function createEnrollment(expose: Expose, events: EvaluationEvents | unde
     if (!mayCount(trust, flag.environment)) return
     // A response with a cast or a default is a copy of the evaluation, which no rollout knows.
     const assignment =
-      assignmentOf(evaluation, context, nowMs) ?? assignmentOf(flag.evaluate(context, nowMs), context, nowMs)
+      findAssignment(evaluation, context, nowMs) ?? findAssignment(flag.evaluate(context, nowMs), context, nowMs)
     if (assignment) expose(flag, assignment, nowMs, identifyVisitor(trust, context))
   }
 

@@ -1,8 +1,8 @@
 import { describeNextStep, describeSettings, formatVariation } from '../../authoring/description/settings-text.ts'
 import { uncapitalize } from '../../authoring/description/words.ts'
-import { settingsIn } from '../../evaluation/model/effective-settings.ts'
+import { getEffectiveSettings } from '../../evaluation/model/effective-settings.ts'
 import type { FlagDefinition } from '../../evaluation/model/model.ts'
-import { servedIn } from '../../evaluation/model/served.ts'
+import { resolveDefaultResult } from '../../evaluation/model/served.ts'
 import { formatExactTime } from '../components/format.ts'
 import { texts } from '../texts.ts'
 
@@ -14,13 +14,13 @@ export function describeServed(flag: FlagDefinition, environment: string, atMs: 
 /** Describes what users get, and the next step: `On for 40% (60% from Thu 09:00 CET)`. */
 export function describeState(flag: FlagDefinition, environment: string, nowMs: number): string {
   const next = describeNextStep(flag, environment, nowMs, formatExactTime)
-  const off = servedIn(flag, environment, nowMs).enabled ? undefined : describeOffValue(flag, environment)
+  const off = resolveDefaultResult(flag, environment, nowMs).enabled ? undefined : describeOffValue(flag, environment)
   return `${off ?? describeSettings(flag, environment, nowMs)}${next ? ` (${next})` : ''}`
 }
 
 /** Names what a flag serves while it is off: `Off, serving control`. Returns undefined if "off" says it all. */
 export function describeOffValue(flag: FlagDefinition, environment: string): string | undefined {
-  const { offVariation } = settingsIn(flag, environment).targeting
+  const { offVariation } = getEffectiveSettings(flag, environment).targeting
   if (offVariation === undefined || flag.variations[offVariation] === false) return undefined
   return texts.flags.offServing(formatVariation(flag, offVariation))
 }

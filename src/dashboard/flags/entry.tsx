@@ -10,8 +10,8 @@ import { reachesEnvironment } from '../../authoring/description/reaches-environm
 import { isolateBidi } from '../../authoring/description/words.ts'
 import { isProduction } from '../../base/production.ts'
 import { describeSegmentKey, toSharedKey } from '../../evaluation/model/override-keys.ts'
-import { servedIn } from '../../evaluation/model/served.ts'
-import { loggedStopTexts } from '../../evaluation/model/stop.ts'
+import { resolveDefaultResult } from '../../evaluation/model/served.ts'
+import { describeLoggedStops } from '../../evaluation/model/stop.ts'
 import type { AuditEntry } from '../api/types.ts'
 import { type Difference, describeChange, listDifferences } from '../changes/lines.ts'
 import { findUndoAction } from '../changes/undo-request.ts'
@@ -53,7 +53,7 @@ export function Entry({ entry, showsKey, hasDetails, children }: EntryProps) {
   const isUpdate = entry.before !== null && entry.after !== null
   const sentence = entry.kind === 'grant' ? grantText(entry) : describeEnvironmentEntry(entry, formatExactTime)
   const change = entry.kind === 'proposal' ? proposalVerb(entry) : isUpdate && first ? first.summary : undefined
-  const stops = loggedStopTexts(entry.stops, first !== undefined)
+  const stops = describeLoggedStops(entry.stops, first !== undefined)
   return (
     <li id={entry.version} class={entry.conflict ? 'event odd' : 'event'}>
       <Moment at={entry.at} />
@@ -112,7 +112,7 @@ function redo(entry: AuditEntry): Promise<void> {
 /** An undo cannot lift the kill switch. Only turning the flag on does. */
 function TurnBackOn({ entry, name }: { readonly entry: AuditEntry; readonly name: string }) {
   const flag = entry.namespace === namespace.value ? flags.value.get(entry.key) : undefined
-  if (!flag || !hasPermission('write', name) || servedIn(flag, name, now.value).enabled) return null
+  if (!flag || !hasPermission('write', name) || resolveDefaultResult(flag, name, now.value).enabled) return null
   return <Button onClick={() => toggle(flag, name)}>{texts.switchOn.back}</Button>
 }
 

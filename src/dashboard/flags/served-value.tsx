@@ -1,5 +1,5 @@
 import { describeSettings } from '../../authoring/description/settings-text.ts'
-import { servedIn } from '../../evaluation/model/served.ts'
+import { resolveDefaultResult } from '../../evaluation/model/served.ts'
 import type { Flag } from '../api/types.ts'
 import { now } from '../components/format.ts'
 
@@ -7,7 +7,7 @@ import { now } from '../components/format.ts'
 export function ServedValue({ flag, environment }: { readonly flag: Flag; readonly environment: string }) {
   return (
     <span class="served">
-      <i class={servedIn(flag, environment, now.value).enabled ? 'on' : ''} />
+      <i class={resolveDefaultResult(flag, environment, now.value).enabled ? 'on' : ''} />
       <bdi>{describeSettings(flag, environment, now.value)}</bdi>
     </span>
   )

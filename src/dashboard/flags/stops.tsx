@@ -1,7 +1,7 @@
 import { describeShares } from '../../authoring/description/settings-text.ts'
 import { capitalize } from '../../authoring/description/words.ts'
-import { rolloutIn, servedIn } from '../../evaluation/model/served.ts'
-import { stopOrigin } from '../../evaluation/model/stop.ts'
+import { findDefaultRollout, resolveDefaultResult } from '../../evaluation/model/served.ts'
+import { describeStopOrigin } from '../../evaluation/model/stop.ts'
 import type { ListedStop } from '../../schemas/stops.ts'
 import { Problem } from '../api/client.ts'
 import type { Flag } from '../api/types.ts'
@@ -73,14 +73,16 @@ interface StopLineProps extends Pick<StopsProps, 'hasActions'> {
 
 function StopLine({ stop, isLinked, hasActions, shownIn = stop.environment }: StopLineProps) {
   const { key, environment, action, at } = stop
-  const { author, cause } = stopOrigin(stop)
+  const { author, cause } = describeStopOrigin(stop)
   const flag = flags.value.get(key)
-  const isRollout = flag !== undefined && rolloutIn(flag, shownIn) !== undefined
+  const isRollout = flag !== undefined && findDefaultRollout(flag, shownIn) !== undefined
   // After a pause, users still have the feature.
   const stateAt = action === 'pause' ? t.pausedAt : t.stoppedAt
   return (
     <div class="strip stopped">
-      <b>{isRollout ? stateAt(describeShares(flag, servedIn(flag, shownIn, now.value).weights)) : t.stopped}</b>
+      <b>
+        {isRollout ? stateAt(describeShares(flag, resolveDefaultResult(flag, shownIn, now.value).weights)) : t.stopped}
+      </b>
       <EnvironmentBadge name={environment} />
       <p>
         <bdi>{author === stop.by ? author : capitalize(author)}</bdi> {t.deeds[action]}{' '}

@@ -1,7 +1,7 @@
 import { signal } from '@preact/signals'
 import { clusterNow } from '../../base/cluster-clock.ts'
-import { settingsIn } from '../../evaluation/model/effective-settings.ts'
-import { servedIn } from '../../evaluation/model/served.ts'
+import { getEffectiveSettings } from '../../evaluation/model/effective-settings.ts'
+import { resolveDefaultResult } from '../../evaluation/model/served.ts'
 import type { Flag } from '../api/types.ts'
 import { Button } from '../components/button.tsx'
 import { now } from '../components/format.ts'
@@ -39,7 +39,7 @@ const switchingOn = signal<(Switching & { readonly affected: readonly string[] }
  */
 export function toggle(flag: Flag, environment: string): void {
   if (!hasPermission('write', environment) || flipping.peek().has(`${flag.key}|${environment}`)) return
-  const enabled = !servedIn(flag, environment, clusterNow()).enabled
+  const enabled = !resolveDefaultResult(flag, environment, clusterNow()).enabled
   const affected = enabled ? findSwitchEnvironments(flag, environment, true) : []
   const isAsked = affected.some((name) => isProduction(name) || protections.peek().has(name) || findDraft(flag, name))
   if (isAsked) switchingOn.value = { flag, environment, affected }
@@ -68,7 +68,9 @@ export function Switch({ flag, environment, enabled, isLarge, onToggle }: Switch
 /** Returns where the user can turn the flag off: the selected environment first, and then production. */
 function listKillable({ flag, environment }: Switching): readonly string[] {
   const names = new Set([environment, ...environments.value.filter(isProduction)])
-  return [...names].filter((name) => hasPermission('write', name) && servedIn(flag, name, now.value).enabled)
+  return [...names].filter(
+    (name) => hasPermission('write', name) && resolveDefaultResult(flag, name, now.value).enabled,
+  )
 }
 
 /** Turns a flag off after a confirmation. Shown while it is on in the selected environment or in production. */
@@ -100,7 +102,7 @@ export function SwitchOffDialog() {
   const effect =
     environment === 'default' && declared.value.length > 0
       ? texts.switchOff.onlyDefault(declared.value)
-      : texts.switchOff.text(environment, settingsIn(flag, environment).targeting.offVariation)
+      : texts.switchOff.text(environment, getEffectiveSettings(flag, environment).targeting.offVariation)
   return (
     <ReasonDialog
       heading={texts.switchOff.heading(flag.key, environment)}

@@ -1,7 +1,7 @@
 import { useState } from 'preact/hooks'
 import { listChangedKeys } from '../../authoring/description/entry-text.ts'
 import { abbreviateList } from '../../base/text/list-text.ts'
-import { stopText } from '../../evaluation/model/stop.ts'
+import { describeStop } from '../../evaluation/model/stop.ts'
 import type { CompanyStatus } from '../../schemas/overview.ts'
 import type { Proposal } from '../api/types.ts'
 import { Button } from '../components/button.tsx'
@@ -37,7 +37,7 @@ export function CompanyStatusCards() {
   const stops = status.body?.stops.map((stop) => ({
     ...stop,
     path: flagPath(stop.key),
-    text: stopText({ ...stop, environment: 'default' }, formatExactTime(stop.at)),
+    text: describeStop({ ...stop, environment: 'default' }, formatExactTime(stop.at)),
   }))
   const releases = status.body?.releases.map((one) => ({
     ...one,

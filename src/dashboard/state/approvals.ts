@@ -1,7 +1,7 @@
 import { signal } from '@preact/signals'
 import { findAffectedEnvironments } from '../../authoring/edits/affected.ts'
 import { clusterNow } from '../../base/cluster-clock.ts'
-import { settingsIn } from '../../evaluation/model/effective-settings.ts'
+import { getEffectiveSettings } from '../../evaluation/model/effective-settings.ts'
 import { canBeOn } from '../../evaluation/model/stop.ts'
 import type { FlagDefinition } from '../api/types.ts'
 import { texts } from '../texts.ts'
@@ -26,7 +26,7 @@ export function needsApproval(
   // Changes of a flag that is off take effect when it is turned on.
   const states = before && edit === 'indirect' ? [before, after] : [after]
   const affected = before ? findAffectedEnvironments(before, after, names, clusterNow()) : names
-  return affected.some((name) => states.some((flag) => canBeOn(settingsIn(flag, name))))
+  return affected.some((name) => states.some((flag) => canBeOn(getEffectiveSettings(flag, name))))
 }
 
 /** Returns what changes of an environment require, as a tooltip. */

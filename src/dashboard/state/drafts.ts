@@ -6,7 +6,7 @@ import { diffParts, splitIntoParts, toPartPath } from '../../authoring/edits/par
 import { findRenamedVariations, withRenamed } from '../../authoring/warnings/renamed-variations.ts'
 import { clusterNow } from '../../base/cluster-clock.ts'
 import { isObject } from '../../base/is-object.ts'
-import { rolledOut, servedIn } from '../../evaluation/model/served.ts'
+import { findRolloutShare, resolveDefaultResult } from '../../evaluation/model/served.ts'
 import { sameJson } from '../../evaluation/model/values/same-json.ts'
 import { joinPath } from '../../evaluation/model/values/well-formed.ts'
 import { buildApiPath, callApi, get, getRetryDelayMs, type Issue, Problem } from '../api/client.ts'
@@ -75,8 +75,8 @@ export function readDraftState(
   environment: string,
 ): { readonly enabled: boolean; readonly share?: number } {
   try {
-    const served = servedIn(flag, environment, clusterNow())
-    return { enabled: served.enabled, share: rolledOut(flag, served) }
+    const served = resolveDefaultResult(flag, environment, clusterNow())
+    return { enabled: served.enabled, share: findRolloutShare(flag, served) }
   } catch {
     return { enabled: false }
   }
@@ -85,7 +85,7 @@ export function readDraftState(
 /** Turns the flag of a draft on or off in the selected environment. As on the node, this ends its schedule. */
 export function switchDraft({ base, mine }: Draft, enabled: boolean): void {
   const name = environment.peek()
-  const isRestored = servedIn(base, name, clusterNow()).enabled === enabled
+  const isRestored = resolveDefaultResult(base, name, clusterNow()).enabled === enabled
   const parts = isRestored ? splitIntoParts(base) : new Map([[toPartPath(name, 'enabled'), enabled]])
   const switches = ['enabled', 'switchSchedule'].map((part) => toPartPath(name, part))
   reviseIfChanged(

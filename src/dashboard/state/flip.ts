@@ -3,7 +3,7 @@ import { findAffectedEnvironments } from '../../authoring/edits/affected.ts'
 import { withPart } from '../../authoring/edits/merge-edits.ts'
 import { toPartPath } from '../../authoring/edits/parts.ts'
 import { clusterNow } from '../../base/cluster-clock.ts'
-import { patchIn, settingsIn } from '../../evaluation/model/effective-settings.ts'
+import { getEffectiveSettings, toFlagPatch } from '../../evaluation/model/effective-settings.ts'
 import { buildApiPath } from '../api/client.ts'
 import type { Flag, Serve } from '../api/types.ts'
 import { formatExactTime } from '../components/format.ts'
@@ -54,14 +54,16 @@ export async function flip(
   // The switch has already moved, which would look like success if the request is stuck.
   const notice = setInterval(showToast, noticeIntervalMs, { text: texts.switchOff.unconfirmed(flag.key) })
   try {
-    await patchFlag(flag.key, patchIn(environment, { enabled }), { query: { reason, hold: hold ? 'true' : undefined } })
+    await patchFlag(flag.key, toFlagPatch(environment, { enabled }), {
+      query: { reason, hold: hold ? 'true' : undefined },
+    })
     const text = enabled ? texts.switchOff.switchedOn : texts.switchOff.switchedOff
     const names = findSwitchEnvironments(flag, environment, enabled)
     const travel = lastWrite.peek()
     if (travel) lastWrite.value = { ...travel, switched: { environment, enabled } }
     const version = travel?.version
     const isExplained = reason !== undefined || version === undefined
-    const next = settingsIn(flag, environment).switchSchedule.find(({ at }) => Date.parse(at) > clusterNow())
+    const next = getEffectiveSettings(flag, environment).switchSchedule.find(({ at }) => Date.parse(at) > clusterNow())
     const ended = next ? texts.switchOff.scheduleEnded(formatExactTime(next.at)) : ''
     showWritten(text(flag.key, names.length > 0 ? names : [environment]) + ended, {
       ...(!isExplained && { explain: (given) => void explain(flag, version, given) }),

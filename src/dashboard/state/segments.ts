@@ -2,7 +2,7 @@ import { unlinkOverrides } from '../../authoring/edits/repoint-segments.ts'
 import type { Segment, Targeting } from '../../evaluation/model/model.ts'
 import { parseOverrideKey, toSharedKey } from '../../evaluation/model/override-keys.ts'
 import { findReferencedSegments } from '../../evaluation/model/referenced-segments.ts'
-import { flagReferences, segmentReferences } from '../../evaluation/model/references.ts'
+import { collectFlagReferences, collectSegmentReferences } from '../../evaluation/model/references.ts'
 import { environments, flags } from './scope.ts'
 /** Returns each segment once, under its shared key, as it applies in an environment. */
 export function applyOverrides(stored: readonly Segment[], environment: string): readonly Segment[] {
@@ -34,7 +34,7 @@ export function listReached(stored: readonly Segment[], key: string): readonly s
 /** Returns the keys of the flags that refer to a segment in any environment. */
 export function listDependentFlags(key: string): readonly string[] {
   const refersToIt = (targeting: Targeting) =>
-    [...flagReferences(targeting).segments.keys()].some((one) => toSharedKey(one) === key)
+    [...collectFlagReferences(targeting).segments.keys()].some((one) => toSharedKey(one) === key)
   return [...flags.value.values()]
     .filter((flag) => [flag, ...Object.values(flag.environments ?? {})].some(refersToIt))
     .map((flag) => flag.key)
@@ -43,6 +43,6 @@ export function listDependentFlags(key: string): readonly string[] {
 /** Returns the keys of the segments that refer to a segment in any environment. */
 export function listDependentSegments(stored: readonly Segment[], key: string): readonly string[] {
   const refersToIt = (segment: Segment) =>
-    [...segmentReferences(segment).segments.keys()].map(toSharedKey).includes(key)
+    [...collectSegmentReferences(segment).segments.keys()].map(toSharedKey).includes(key)
   return [...new Set(stored.filter(refersToIt).map((segment) => toSharedKey(segment.key)))]
 }

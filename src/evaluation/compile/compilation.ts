@@ -109,7 +109,7 @@ export interface Compilation {
   jsonLogicSteps: number
 }
 
-export function newCompilation(resolver: Resolver, flagKey = ''): Compilation {
+export function createCompilation(resolver: Resolver, flagKey = ''): Compilation {
   return {
     resolver,
     flagKey,
@@ -126,7 +126,7 @@ export function newCompilation(resolver: Resolver, flagKey = ''): Compilation {
 }
 
 /** Records an issue and returns a replacement that throws PARSE_ERROR when an evaluation reaches it. */
-export function faultyPart(
+export function createFailingPart(
   compilation: Compilation,
   path: string,
   message: string,
@@ -162,10 +162,11 @@ export function compilePart<Part>(compilation: Compilation, path: string, compil
   try {
     return compile()
   } catch (error) {
-    if (error instanceof CompileError) return faultyPart(compilation, path + error.within, error.message, error.cause)
+    if (error instanceof CompileError)
+      return createFailingPart(compilation, path + error.within, error.message, error.cause)
     throw error
   }
 }
 
 /** Interns a path such as `rules[0].if`, because every compiled flag keeps its paths for explanations. */
-export const sharedPath = memoize(1_000, (path) => path)
+export const internPath = memoize(1_000, (path) => path)

@@ -1,6 +1,6 @@
-import { type EffectiveSettings, settingsIn } from '../model/effective-settings.ts'
+import { type EffectiveSettings, getEffectiveSettings } from '../model/effective-settings.ts'
 import type { Condition, Evaluation, EvaluationContext, FlagDefinition, Prerequisite, Rule } from '../model/model.ts'
-import { type Compilation, compilePart, type Evaluator, noteReference, sharedPath, type Test } from './compilation.ts'
+import { type Compilation, compilePart, type Evaluator, internPath, noteReference, type Test } from './compilation.ts'
 import { compileHideId } from './conditions/hidden-ids.ts'
 import { type FindRules, indexRules } from './conditions/rule-index.ts'
 import { type CompiledCondition, compileSharedCondition } from './conditions/shared-conditions.ts'
@@ -14,7 +14,7 @@ import {
   type ServeFrame,
   serveVariation,
 } from './serve/serve.ts'
-import { evaluatorOf, type ServeTable, servedToAll } from './serve/serve-table.ts'
+import { createConstantEvaluator, createConstantTable, type ServeTable } from './serve/serve-table.ts'
 import { compileSwitch, type Switch } from './time/schedule.ts'
 
 /**
@@ -67,8 +67,8 @@ const alwaysOff: Switch = () => false
  * part returns PARSE_ERROR for the contexts that reach it.
  */
 export function compileDecision(definition: FlagDefinition, environment: string, compilation: Compilation): Decision {
-  const settings = settingsIn(definition, environment)
-  const { targeting, enabled, switchSchedule, pathOf } = settings
+  const settings = getEffectiveSettings(definition, environment)
+  const { targeting, enabled, switchSchedule, locate } = settings
   const flag: FlagDeps = {
     key: definition.key,
     experiment: definition.experiment,
@@ -78,17 +78,17 @@ export function compileDecision(definition: FlagDefinition, environment: string,
   }
   const off = compileOff(settings, 'DISABLED', flag, compilation)
   const unmets = (targeting.prerequisites ?? []).map((prerequisite, index) =>
-    compilePrerequisite(prerequisite, `${pathOf('prerequisites')}[${index}]`, off.serve, compilation),
+    compilePrerequisite(prerequisite, `${locate('prerequisites')}[${index}]`, off.serve, compilation),
   )
   const overrides = compileOverrides(
     targeting.overrides ?? {},
     targeting.offVariation,
-    pathOf('overrides'),
+    locate('overrides'),
     flag,
     compilation,
   )
   const rules = (targeting.rules ?? []).map((rule, index) =>
-    compileRule(rule, `${pathOf('rules')}[${index}]`, flag, compilation),
+    compileRule(rule, `${locate('rules')}[${index}]`, flag, compilation),
   )
   const plain = unmets.length === 0 && !overrides && rules.length === 0
   const fallthrough = compileFallthrough(settings, plain, flag, compilation)
@@ -96,24 +96,24 @@ export function compileDecision(definition: FlagDefinition, environment: string,
   const find = indexRules(rules)
   const on = plain ? fallthrough.serve : decide(unmets, overrides, { rules, find }, fallthrough.serve)
   if (switchSchedule.length > 0) {
-    const isOn = compileSwitch(enabled, switchSchedule, pathOf('switchSchedule'), compilation)
+    const isOn = compileSwitch(enabled, switchSchedule, locate('switchSchedule'), compilation)
     const answer: Evaluator = (context, nowMs, trace) => (isOn(nowMs) ? on : off.serve)(context, nowMs, trace)
     return { isOn, answer, constant: false, decisionTable: undefined }
   }
   const recordsExposure = compilation.exposing.length > 0
   if (!enabled) {
-    const decisionTable = recordsExposure ? undefined : decisionTableOf([], off)
+    const decisionTable = recordsExposure ? undefined : buildDecisionTable([], off)
     return { isOn: alwaysOff, answer: off.serve, constant: true, decisionTable }
   }
   const hasMore = recordsExposure || overrides !== undefined || find !== undefined
-  let decisionTable = hasMore ? undefined : decisionTableOf(rules, fallthrough)
+  let decisionTable = hasMore ? undefined : buildDecisionTable(rules, fallthrough)
   if (unmets.length > 0)
     decisionTable &&= off.data && { ...decisionTable, prerequisites: targeting.prerequisites, off: off.data }
   return { isOn: alwaysOn, answer: on, constant: isAlways, decisionTable }
 }
 
 /** Returns undefined if a serve cannot be represented as a table. */
-function decisionTableOf(rules: readonly CompiledRule[], last: CompiledResult): DecisionTable | undefined {
+function buildDecisionTable(rules: readonly CompiledRule[], last: CompiledResult): DecisionTable | undefined {
   const serves = [...rules, last].map(({ data }) => data)
   if (!serves.every((data) => data !== undefined)) return undefined
   return { rules, serves }
@@ -145,18 +145,18 @@ function decide(
 }
 
 function compileOff(
-  { targeting, pathOf }: EffectiveSettings,
+  { targeting, locate }: EffectiveSettings,
   reason: 'DISABLED' | 'DEFAULT',
   flag: FlagDeps,
   compilation: Compilation,
 ): CompiledResult {
   const { offVariation } = targeting
   if (offVariation === undefined) return { serve: noValue(reason), data: undefined }
-  const evaluation = compilePart(compilation, pathOf('offVariation'), () =>
+  const evaluation = compilePart(compilation, locate('offVariation'), () =>
     serveVariation(flag, offVariation, reason, undefined, ''),
   )
   if (typeof evaluation === 'function') return { serve: evaluation, data: undefined }
-  return { serve: evaluatorOf(evaluation), data: servedToAll(evaluation) }
+  return { serve: createConstantEvaluator(evaluation), data: createConstantTable(evaluation) }
 }
 
 function compileFallthrough(
@@ -168,7 +168,7 @@ function compileFallthrough(
   const { fallthrough } = settings.targeting
   if (!fallthrough) return { serve: noValue('DEFAULT'), data: undefined }
   const frame: ServeFrame = {
-    at: sharedPath(settings.pathOf('fallthrough')),
+    at: internPath(settings.locate('fallthrough')),
     reason: plain ? 'STATIC' : 'DEFAULT',
   }
   const { serve: serving, data } = compileServe(fallthrough, frame, flag, compilation)
@@ -186,11 +186,11 @@ function compileFallthrough(
 
 /** No value, so the caller's default applies. */
 function noValue(reason: 'DISABLED' | 'DEFAULT'): Evaluator {
-  return evaluatorOf({ value: undefined, variation: undefined, reason })
+  return createConstantEvaluator({ value: undefined, variation: undefined, reason })
 }
 
 function compileRule(rule: Rule, at: string, flag: FlagDeps, compilation: Compilation): CompiledRule {
-  const serveAt = sharedPath(`${at}.serve`)
+  const serveAt = internPath(`${at}.serve`)
   const { test, shared, gate } = compileSharedCondition(rule.if, `${at}.if`, compilation)
   const covers = compileCoverage(rule.serve, serveAt, flag)
   const frame: ServeFrame = { at: serveAt, reason: 'TARGETING_MATCH', ruleId: rule.id }
@@ -198,7 +198,7 @@ function compileRule(rule: Rule, at: string, flag: FlagDeps, compilation: Compil
   const covered = (holds: Test): Test => (covers ? (...asked) => holds(...asked) && covers(...asked) : holds)
   return {
     id: rule.id,
-    at: sharedPath(at),
+    at: internPath(at),
     condition: covers ? undefined : rule.if,
     gate,
     test: covered(test),

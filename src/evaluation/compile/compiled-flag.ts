@@ -1,17 +1,17 @@
 import { evaluationStepsMax } from '../../base/limits.ts'
-import { isForPages } from '../model/available-to.ts'
+import { isAvailableToBrowsers } from '../model/available-to.ts'
 import type { Evaluation, EvaluationContext, FlagDefinition } from '../model/model.ts'
-import { type Compilation, EvaluationError, newCompilation, type Resolver } from './compilation.ts'
+import { type Compilation, createCompilation, EvaluationError, type Resolver } from './compilation.ts'
 import { compileDecision, type Decision, type DecisionTable } from './compile.ts'
-import { stepsIssue, storedStepsMax } from './conditions/steps.ts'
+import { checkStepLimit, storedStepsMax } from './conditions/steps.ts'
 import {
   beginEvaluation,
   collectReferencedFlags,
   type Decisions,
   endEvaluation,
+  getEvaluationId,
   noteReferencedFlag,
   resetItemSteps,
-  runningEvaluation,
 } from './deciding.ts'
 import type { Trace } from './explain/trace.ts'
 
@@ -74,19 +74,19 @@ export interface FlagSource {
   readonly definition: FlagDefinition
   readonly version: string
   /** Returns the reason if an unreadable register makes the environment unusable, and '' otherwise. */
-  brokenIn(environment: string): string
+  explainUnusable(environment: string): string
   /** A problem that does not affect results, or ''. */
   readonly notice: string
 }
 
-/** Compiles a flag for one environment. `steps` is the result of `stepsWithReferences`. Never throws. */
+/** Compiles a flag for one environment. `steps` is the result of `countStepsWithReferences`. Never throws. */
 export function compileFlag(source: FlagSource, environment: string, resolver: Resolver, steps: number): CompiledFlag {
   const { definition, notice } = source
-  const broken = source.brokenIn(environment) || stepsIssue(steps, storedStepsMax)
-  const compilation = newCompilation(resolver, definition.key)
+  const broken = source.explainUnusable(environment) || checkStepLimit(steps, storedStepsMax)
+  const compilation = createCompilation(resolver, definition.key)
   const decision = broken === '' ? compileDecision(definition, environment, compilation) : undecidable(broken)
   const issues = [
-    broken || stepsIssue(steps),
+    broken || checkStepLimit(steps),
     notice,
     ...compilation.faults.map(({ path, message }) => `${path} ${message}`),
   ]
@@ -158,7 +158,7 @@ class DecidedFlag implements CompiledFlag {
     this.decisionTable = decision.decisionTable
     this.steps = Math.min(steps, evaluationStepsMax)
     this.metadata = definition.metadata
-    this.isForPages = isForPages(definition)
+    this.isForPages = isAvailableToBrowsers(definition)
     this.fault = fault
     this.#decision = decision
     this.#asks = asks
@@ -176,7 +176,7 @@ class DecidedFlag implements CompiledFlag {
   }
 
   evaluateOnce(context: EvaluationContext, nowMs: number): Evaluation {
-    const running = runningEvaluation()
+    const running = getEvaluationId()
     if (this.#asked === undefined || this.#askedIn !== running) {
       this.#asked = this.#evaluator(context, nowMs)
       this.#askedIn = running

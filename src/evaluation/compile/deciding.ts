@@ -43,7 +43,7 @@ export function endEvaluation(outer: number, decisions?: Decisions): void {
 }
 
 /** Returns the current evaluation's ID. Cached decisions are valid until that evaluation ends. */
-export function runningEvaluation(): number {
+export function getEvaluationId(): number {
   return running
 }
 
@@ -104,7 +104,7 @@ export function decideOnce(test: Test): Test {
  * Caches the result of a test for the other flags of a request. Excludes tests of list items, whose limit applies per
  * flag.
  */
-export function keepOutcome(test: Test): Test {
+export function cacheOutcome(test: Test): Test {
   let decidedIn = 0
   let outcome = false
   return (context, nowMs, trace) => {

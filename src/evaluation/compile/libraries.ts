@@ -12,7 +12,7 @@ import type {
   Targeting,
   VendorOperator,
 } from '../model/model.ts'
-import { conditionsOf } from '../model/walk-conditions.ts'
+import { walkConditions } from '../model/walk-conditions.ts'
 import { type Buckets, type Compile, CompileError } from './compilation.ts'
 import type { PatternPool } from './conditions/pattern-pool.ts'
 import type { jsonLogic } from './vendors/json-logic.ts'
@@ -37,7 +37,7 @@ export interface Libraries {
     readonly buckets: Readonly<Record<Exclude<RolloutAlgorithm, 'flags'>, CompileImportedBuckets>>
     readonly parseLooseDate: (value: unknown) => number
   }
-  readonly timeWindows: Pick<typeof import('./time/time-window.ts'), 'compileWindow' | 'windowChanges'>
+  readonly timeWindows: Pick<typeof import('./time/time-window.ts'), 'compileWindow' | 'listWindowChanges'>
   /** Only for private rulesets, which servers do not evaluate. */
   readonly sha256: typeof sha256
   /** Only on servers, which compare the variations of rollouts. */
@@ -62,13 +62,13 @@ export function provideLibraries(libraries: Partial<Libraries>): void {
 }
 
 /** Returns undefined if the library is not loaded. */
-export function loadedLibrary<Name extends keyof Libraries>(name: Name): Libraries[Name] | undefined {
+export function findLibrary<Name extends keyof Libraries>(name: Name): Libraries[Name] | undefined {
   return provided[name]
 }
 
 /** Throws CompileError if the library is not loaded. */
-export function library<Name extends LibraryName>(name: Name): Libraries[Name] {
-  const found = loadedLibrary(name)
+export function requireLibrary<Name extends LibraryName>(name: Name): Libraries[Name] {
+  const found = findLibrary(name)
   if (found === undefined) throw new CompileError(`needs the library ${name}, which was not loaded`)
   return found
 }
@@ -82,12 +82,12 @@ const packages: Readonly<Partial<Record<Operator, PackageName>>> = {
 }
 
 /** Returns the library with the package that an operator needs. */
-export function packageOf(op: Operator): PackageName | undefined {
+export function findOperatorPackage(op: Operator): PackageName | undefined {
   return /semver/i.test(op) ? 'semver' : packages[op]
 }
 
 /** Returns the libraries that a segment or flag needs, across all environments. */
-export function librariesOf(holder: FlagDefinition | SegmentDefinition): Set<LibraryName> {
+export function listRequiredLibraries(holder: FlagDefinition | SegmentDefinition): Set<LibraryName> {
   const names = new Set<LibraryName>()
   if (holder.idSalt !== undefined) names.add('sha256')
   const environments = 'environments' in holder ? Object.values(holder.environments ?? {}) : []
@@ -101,13 +101,13 @@ function addLibraries(part: Targeting & Pick<SegmentDefinition, 'if'>, names: Se
     if (serve && 'jsonLogic' in serve) names.add('jsonLogic')
     if (serve && 'rollout' in serve) bucketings.push(serve.rollout)
   }
-  for (const condition of conditionsOf(part)) {
+  for (const condition of walkConditions(part)) {
     if ('jsonLogic' in condition) names.add('jsonLogic')
     if ('during' in condition) names.add('timeWindows')
     if ('bucket' in condition) bucketings.push(condition.bucket)
     if (!('op' in condition)) continue
     if (condition.op.includes(':')) names.add('foreign')
-    const name = packageOf(condition.op)
+    const name = findOperatorPackage(condition.op)
     if (name) names.add(name)
   }
   for (const { algorithm = 'flags' } of bucketings) {

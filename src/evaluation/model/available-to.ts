@@ -4,6 +4,6 @@ import type { FlagDefinition } from './model.ts'
 export const serversOnly = 'server'
 
 /** Returns whether browser keys may receive a flag. */
-export function isForPages({ availableTo }: Pick<FlagDefinition, 'availableTo'>): boolean {
+export function isAvailableToBrowsers({ availableTo }: Pick<FlagDefinition, 'availableTo'>): boolean {
   return availableTo?.includes('page') ?? true
 }

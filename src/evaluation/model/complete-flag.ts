@@ -4,12 +4,12 @@ import { definitionProperties, pickProperties, switchProperties } from './flag-p
 import type { EnvironmentSettings, FlagDefinition, Json, Targeting } from './model.ts'
 import type { FlagDocument } from './schema.ts'
 import { inferType } from './values/infer-type.ts'
-import { percentageServe } from './values/percentage.ts'
+import { createPercentageServe } from './values/percentage.ts'
 import { joinPath, withoutUndefined } from './values/well-formed.ts'
 
 /** Adds the defaults of a new flag (see `parseFlag`), and replaces percentages by rollouts. Adds issues to `faults`. */
 export function toDefinition(namespace: string, document: FlagDocument, issues: InputIssue[]): FlagDefinition {
-  const { key, type = inferType(document.variations), enabled = percentageOf(document) !== undefined } = document
+  const { key, type = inferType(document.variations), enabled = readPercentage(document) !== undefined } = document
   const variations: Readonly<Record<string, Json>> = document.variations ?? { on: true, off: false }
   const defaults: Targeting = document.variations ? {} : { offVariation: 'off', fallthrough: { variation: 'on' } }
   const top = expand(document, { defaults }, '', variations, issues)
@@ -40,7 +40,7 @@ export function toDefinition(namespace: string, document: FlagDocument, issues: 
 
 type ShortForms = Pick<FlagDocument, 'rolloutPercentage' | 'rollout_percentage'>
 
-function percentageOf({ rolloutPercentage, rollout_percentage }: ShortForms): number | undefined {
+function readPercentage({ rolloutPercentage, rollout_percentage }: ShortForms): number | undefined {
   return rolloutPercentage ?? rollout_percentage
 }
 
@@ -62,9 +62,9 @@ function expand(
   issues: InputIssue[],
 ): Targeting {
   const targeting = { ...defaults, ...pickTargeting(holder) }
-  const percentage = percentageOf(holder)
+  const percentage = readPercentage(holder)
   if (percentage === undefined) return targeting
-  const fallthrough = percentageServe(percentage, Object.keys(variations), inForce ?? targeting)
+  const fallthrough = createPercentageServe(percentage, Object.keys(variations), inForce ?? targeting)
   if (typeof fallthrough !== 'string') return { ...targeting, fallthrough }
   issues.push({ path: at === '' ? 'rolloutPercentage' : `${at}.rolloutPercentage`, message: fallthrough })
   return targeting

@@ -1,8 +1,8 @@
 import type { InputIssue } from '../../base/errors.ts'
 import type { Steps } from '../../base/pauses/steps.ts'
-import { defaultEnvironment, environmentsWith, settingsIn } from './effective-settings.ts'
+import { defaultEnvironment, getEffectiveSettings, listOverridingEnvironments } from './effective-settings.ts'
 import type { FlagDefinition, SegmentDefinition } from './model.ts'
-import { flagReferences, type References, reachableFrom, segmentReferences } from './references.ts'
+import { collectFlagReferences, collectSegmentReferences, findReachable, type References } from './references.ts'
 import { joinPath } from './values/well-formed.ts'
 
 /** The flags and segments to search for references. */
@@ -24,20 +24,24 @@ export function* readReferencesAhead(flags: readonly FlagDefinition[]): Generato
 }
 
 /** Returns an issue for each reference to a flag, in any environment. */
-export function flagDependents(source: DefinitionSource, namespace: string, key: string): InputIssue[] {
+export function findFlagDependents(source: DefinitionSource, namespace: string, key: string): InputIssue[] {
   return source
     .flags(namespace)
-    .flatMap((flag) => (flag.key === key ? [] : issueOf('flags', flag, referencesOfFlag(flag), 'flags', key)))
+    .flatMap((flag) => (flag.key === key ? [] : reportReference('flags', flag, referencesOfFlag(flag), 'flags', key)))
 }
 
 /** Returns the flags that refer to a flag. */
-export function flagsThatName(source: DefinitionSource, namespace: string, key: string): readonly FlagDefinition[] {
+export function findReferringFlags(
+  source: DefinitionSource,
+  namespace: string,
+  key: string,
+): readonly FlagDefinition[] {
   const names = (flag: FlagDefinition) => referencesOfFlag(flag).some(({ flags }) => flags.has(key))
   return source.flags(namespace).filter((flag) => flag.key !== key && names(flag))
 }
 
 /** Returns the other flags that depend on one of these flags or segments, directly or indirectly. */
-export function* flagsThatNeed(
+export function* findTransitiveDependents(
   source: DefinitionSource,
   namespace: string,
   needed: readonly { readonly kind: 'flag' | 'segment'; readonly key: string }[],
@@ -64,17 +68,21 @@ export function* flagsThatNeed(
 }
 
 /** Returns an issue for each reference to a segment. */
-export function segmentDependents(source: DefinitionSource, namespace: string, key: string): InputIssue[] {
+export function findSegmentDependents(source: DefinitionSource, namespace: string, key: string): InputIssue[] {
   return [
-    ...source.flags(namespace).flatMap((flag) => issueOf('flags', flag, referencesOfFlag(flag), 'segments', key)),
+    ...source
+      .flags(namespace)
+      .flatMap((flag) => reportReference('flags', flag, referencesOfFlag(flag), 'segments', key)),
     ...source
       .segments(namespace)
-      .flatMap((one) => (one.key === key ? [] : issueOf('segments', one, referencesOfSegment(one), 'segments', key))),
+      .flatMap((one) =>
+        one.key === key ? [] : reportReference('segments', one, referencesOfSegment(one), 'segments', key),
+      ),
   ]
 }
 
 /** Returns the keys of all flags and segments to which a flag or segment refers in any environment. */
-export function referencesOf(definition: FlagDefinition | SegmentDefinition) {
+export function collectReferences(definition: FlagDefinition | SegmentDefinition) {
   const references = 'variations' in definition ? referencesOfFlag(definition) : referencesOfSegment(definition)
   return {
     flags: references.flatMap(({ flags }) => [...flags.keys()]),
@@ -86,12 +94,12 @@ export function referencesOf(definition: FlagDefinition | SegmentDefinition) {
  * Returns a test for whether anything refers to a flag or segment. It reads each definition only once, so a write can
  * afford to delete thousands.
  */
-export function referenceFinder(
+export function createReferenceFinder(
   source: DefinitionSource,
 ): (kind: 'flag' | 'segment', namespace: string, key: string) => boolean {
   const known = new Map<string, Readonly<Record<'flag' | 'segment', ReadonlySet<string>>>>()
   const read = (namespace: string) => {
-    const all = [...source.flags(namespace), ...source.segments(namespace)].map(referencesOf)
+    const all = [...source.flags(namespace), ...source.segments(namespace)].map(collectReferences)
     const found = {
       flag: new Set(all.flatMap(({ flags }) => flags)),
       segment: new Set(all.flatMap(({ segments }) => segments)),
@@ -103,15 +111,15 @@ export function referenceFinder(
 }
 
 /** The dependents of a flag, by key. */
-export interface NamedBy {
+export interface FlagDependents {
   readonly flags: string[]
   readonly segments: string[]
 }
 
 /** Returns all referenced flags with their dependents. */
-export function namedFlags(source: DefinitionSource, namespace: string): ReadonlyMap<string, NamedBy> {
-  const named = new Map<string, NamedBy>()
-  function note(kind: keyof NamedBy, dependent: string, references: readonly References[]): void {
+export function indexDependents(source: DefinitionSource, namespace: string): ReadonlyMap<string, FlagDependents> {
+  const named = new Map<string, FlagDependents>()
+  function note(kind: keyof FlagDependents, dependent: string, references: readonly References[]): void {
     for (const key of new Set(references.flatMap(({ flags }) => [...flags.keys()]))) {
       const by = named.get(key) ?? { flags: [], segments: [] }
       named.set(key, by)
@@ -124,17 +132,17 @@ export function namedFlags(source: DefinitionSource, namespace: string): Readonl
 }
 
 /** Returns the segments that flags refer to in any environment, directly or through other segments. */
-export function segmentsInUse(source: DefinitionSource, namespace: string): ReadonlySet<string> {
+export function findSegmentsInUse(source: DefinitionSource, namespace: string): ReadonlySet<string> {
   const segments = new Map(source.segments(namespace).map((segment) => [segment.key, segment]))
-  const segmentsIn = (references: readonly References[]) => references.flatMap((one) => [...one.segments.keys()])
-  const named = source.flags(namespace).flatMap((flag) => segmentsIn(referencesOfFlag(flag)))
-  return reachableFrom(named, (key) => {
+  const listSegmentKeys = (references: readonly References[]) => references.flatMap((one) => [...one.segments.keys()])
+  const named = source.flags(namespace).flatMap((flag) => listSegmentKeys(referencesOfFlag(flag)))
+  return findReachable(named, (key) => {
     const segment = segments.get(key)
-    return segment ? segmentsIn(referencesOfSegment(segment)) : []
+    return segment ? listSegmentKeys(referencesOfSegment(segment)) : []
   })
 }
 
-function issueOf(
+function reportReference(
   section: 'flags' | 'segments',
   dependent: { readonly key: string },
   references: readonly References[],
@@ -150,16 +158,16 @@ function issueOf(
 function referencesOfFlag(flag: FlagDefinition): readonly References[] {
   return remembered(flag, () => {
     // All other environments inherit the references of `default`.
-    const environments = [defaultEnvironment, ...environmentsWith(flag, 'rules', 'prerequisites')]
+    const environments = [defaultEnvironment, ...listOverridingEnvironments(flag, 'rules', 'prerequisites')]
     return environments.map((environment) => {
-      const { targeting, pathOf } = settingsIn(flag, environment)
-      return flagReferences(targeting, pathOf)
+      const { targeting, locate } = getEffectiveSettings(flag, environment)
+      return collectFlagReferences(targeting, locate)
     })
   })
 }
 
 function referencesOfSegment(segment: SegmentDefinition): readonly References[] {
-  return remembered(segment, () => [segmentReferences(segment)])
+  return remembered(segment, () => [collectSegmentReferences(segment)])
 }
 
 function remembered(definition: FlagDefinition | SegmentDefinition, find: () => readonly References[]) {
@@ -169,7 +177,7 @@ function remembered(definition: FlagDefinition | SegmentDefinition, find: () => 
 }
 
 /** The other flags of a namespace. Can include the current or an earlier version of the flag itself. */
-export interface Others {
+export interface OtherFlags {
   flag(key: string): FlagDefinition | undefined
   /** Maps environments to the number of flags that name them. */
   readonly environments: ReadonlyMap<string, number>

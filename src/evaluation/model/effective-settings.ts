@@ -11,7 +11,7 @@ export interface EffectiveSettings {
   readonly switchSchedule: readonly SwitchStep[]
   readonly targeting: Targeting
   /** Returns the path of a property in the definition. Inherited properties are at the top level. */
-  pathOf(property: keyof EnvironmentSettings): string
+  locate(property: keyof EnvironmentSettings): string
 }
 
 /** Returns the targeting properties in a fixed order, so that equal targeting has equal JSON. */
@@ -20,28 +20,28 @@ export function pickTargeting(holder: Targeting): Targeting {
 }
 
 /** Merges the settings of an environment with those of the top level. An unknown environment equals the default. */
-export function settingsIn(definition: FlagDefinition, environment: string): EffectiveSettings {
-  const own = environmentOf(definition, environment)
+export function getEffectiveSettings(definition: FlagDefinition, environment: string): EffectiveSettings {
+  const own = findOwnSettings(definition, environment)
   const { enabled, switchSchedule = [] } = definition
-  if (!own) return { enabled, switchSchedule, targeting: definition, pathOf: (property) => property }
+  if (!own) return { enabled, switchSchedule, targeting: definition, locate: (property) => property }
   const prefix = joinPath('environments', environment)
   return {
     enabled: own.enabled ?? enabled,
     // A schedule of the top level does not apply to an environment with its own switch.
     switchSchedule: own.switchSchedule ?? (own.enabled === undefined ? switchSchedule : []),
     targeting: { ...pickTargeting(definition), ...pickTargeting(own) },
-    pathOf: (property) => (own[property] === undefined ? property : `${prefix}.${property}`),
+    locate: (property) => (own[property] === undefined ? property : `${prefix}.${property}`),
   }
 }
 
 /** Converts a merge patch for one environment's settings to a patch for the whole flag. */
-export function patchIn<Patch>(environment: string | undefined, patch: Patch): Patch | object {
+export function toFlagPatch<Patch>(environment: string | undefined, patch: Patch): Patch | object {
   if (environment === undefined || environment === defaultEnvironment) return patch
   return { environments: { [environment]: patch } }
 }
 
 /** Returns the environments that override one of these settings, and so do not follow changes to `default`. */
-export function environmentsWith(
+export function listOverridingEnvironments(
   { environments = {} }: Pick<FlagDefinition, 'environments'>,
   ...settings: readonly (keyof EnvironmentSettings)[]
 ): readonly string[] {
@@ -54,6 +54,6 @@ export function listFlagEnvironments({ environments = {} }: Pick<FlagDefinition,
   return [defaultEnvironment, ...Object.keys(environments)]
 }
 
-function environmentOf({ environments }: FlagDefinition, environment: string) {
+function findOwnSettings({ environments }: FlagDefinition, environment: string) {
   return environments && Object.hasOwn(environments, environment) ? environments[environment] : undefined
 }

@@ -1,11 +1,14 @@
 import type { EnvironmentSettings, Flag } from './model.ts'
 
 /** A flag as one environment sees it: that environment's settings are at the top level, and the others are omitted. */
-export type InEnvironment<T> = Omit<T, 'environments'> & { readonly environment: string }
+export type EnvironmentView<T> = Omit<T, 'environments'> & { readonly environment: string }
 
-export function inEnvironment<T extends Pick<Flag, 'environments'>>(flag: T, environment: string): InEnvironment<T> {
+export function viewInEnvironment<T extends Pick<Flag, 'environments'>>(
+  flag: T,
+  environment: string,
+): EnvironmentView<T> {
   const { environments, ...base } = flag
-  const own = ownSettings(environments, environment)
+  const own = readOwnSettings(environments, environment)
   const hasSwitch = own.enabled !== undefined || own.switchSchedule !== undefined
   return { ...base, ...(hasSwitch && { switchSchedule: undefined }), ...own, environment }
 }
@@ -13,6 +16,6 @@ export function inEnvironment<T extends Pick<Flag, 'environments'>>(flag: T, env
 /**
  * Returns the settings that an environment overrides. Empty for `default`, whose settings are those of the flag itself.
  */
-export function ownSettings(environments: Flag['environments'], environment: string): EnvironmentSettings {
+export function readOwnSettings(environments: Flag['environments'], environment: string): EnvironmentSettings {
   return environments && Object.hasOwn(environments, environment) ? (environments[environment] ?? {}) : {}
 }

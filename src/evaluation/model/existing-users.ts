@@ -6,12 +6,12 @@ import { sameJson } from './values/same-json.ts'
 export const assignedAttribute = 'assigned'
 
 /** The separator is safe because flag keys never contain `=`. */
-export function assignedText(flagKey: string, variation: string): string {
+export function formatAssignment(flagKey: string, variation: string): string {
   return `${flagKey}=${variation}`
 }
 
-/** Returns whether `rulesForExisting` created a rule. */
-export function isForExisting({ id = '' }: Rule): boolean {
+/** Returns whether `addExistingUsersRules` created a rule. */
+export function isExistingUsersRule({ id = '' }: Rule): boolean {
   return id.startsWith('keep-') || id.startsWith('before-')
 }
 
@@ -31,15 +31,15 @@ function isKept({ flag, targeting }: FormerRollout, variation: string): boolean 
 /**
  * Returns whether the new weights take a variation away from some users. The off variation only counts in experiments.
  */
-export function loseVariation(former: FormerRollout, weights: readonly Weight[]): boolean {
-  const next = rangesOf(weights)
-  return rangesOf(former.weights).some(({ variation, start, end }) => {
+export function takesVariationAway(former: FormerRollout, weights: readonly Weight[]): boolean {
+  const next = toRanges(weights)
+  return toRanges(former.weights).some(({ variation, start, end }) => {
     const isCovered = next.some((one) => one.variation === variation && one.start <= start && one.end >= end)
     return end > start && isKept(former, variation) && !isCovered
   })
 }
 
-function rangesOf(weights: readonly Weight[]) {
+function toRanges(weights: readonly Weight[]) {
   let end = 0
   return weights.map(({ variation, weight }) => {
     const start = end
@@ -53,7 +53,7 @@ function rangesOf(weights: readonly Weight[]) {
  * existing users are those whose variation the application has stored. Any other attribute is read as a date, and users
  * dated before `now` stay on the previous rollout.
  */
-export function rulesForExisting(former: FormerRollout, attribute: string, now: string): readonly Rule[] {
+export function addExistingUsersRules(former: FormerRollout, attribute: string, now: string): readonly Rule[] {
   const { flag, weights } = former
   const { rules = [], fallthrough } = former.targeting
   if (!fallthrough) return rules
@@ -64,7 +64,7 @@ export function rulesForExisting(former: FormerRollout, attribute: string, now: 
   const added = weights
     .filter(({ variation, weight }) => weight > 0 && isKept(former, variation))
     .map(({ variation }): Rule => {
-      const values = [assignedText(flag.key, variation)]
+      const values = [formatAssignment(flag.key, variation)]
       return { id: `keep-${variation}`, if: { attribute, op: 'eq', values }, serve: { variation } }
     })
   return [...rules, ...added.filter(({ id }) => !rules.some((rule) => rule.id === id))]
@@ -81,7 +81,7 @@ function constant(serve: Serve, weights: readonly Weight[]): Serve {
  * Returns where to insert a new rule: at the end, but ahead of rules that would shadow it. Those are the rules that
  * keep existing users, or that stand in for an imported flag's default rule.
  */
-export function placeOfNewRule(rules: readonly Rule[]): number {
+export function findNewRuleIndex(rules: readonly Rule[]): number {
   const isGenerated = ({ id = '', if: condition }: Rule) =>
     /^before-\d{4}-\d\d-\d\dT/.test(id) ||
     (id.startsWith('keep-') && 'attribute' in condition && condition.attribute === assignedAttribute)

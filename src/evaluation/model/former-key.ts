@@ -1,4 +1,4 @@
-import { defaultEnvironment, settingsIn } from './effective-settings.ts'
+import { defaultEnvironment, getEffectiveSettings } from './effective-settings.ts'
 import { aboutProperties, pickProperties, servedProperties } from './flag-properties.ts'
 import type { FlagDefinition } from './model.ts'
 import { withoutUndefined } from './values/well-formed.ts'
@@ -15,16 +15,19 @@ const mark = 'flags:renamedTo'
 const renamesMax = 10
 
 /** Returns the new key if this flag only forwards to a renamed one. */
-export function renamedTo(flag: Pick<FlagDefinition, 'metadata'> | null | undefined): string | undefined {
+export function findRenameTarget(flag: Pick<FlagDefinition, 'metadata'> | null | undefined): string | undefined {
   const key = flag?.metadata?.[mark]
   return typeof key === 'string' ? key : undefined
 }
 
 /** Returns the new key if the flag was renamed, and the given key otherwise. */
-export function currentKey(key: string, find: (key: string) => Pick<FlagDefinition, 'metadata'> | undefined): string {
+export function resolveCurrentKey(
+  key: string,
+  find: (key: string) => Pick<FlagDefinition, 'metadata'> | undefined,
+): string {
   let current = key
   for (let step = 0; step < renamesMax; step++) {
-    const next = renamedTo(find(current))
+    const next = findRenameTarget(find(current))
     if (next === undefined || !find(next)) return current
     current = next
   }
@@ -35,7 +38,7 @@ export function currentKey(key: string, find: (key: string) => Pick<FlagDefiniti
  * Builds the flag that forwards `former`'s key to `flag`, keeping `former`'s descriptive fields. `startingOff` lists
  * the environments in which a flag without its own switch would be off.
  */
-export function forwarding(
+export function createForwardingFlag(
   former: FlagDefinition,
   flag: FlagDefinition,
   startingOff: readonly string[],
@@ -45,26 +48,26 @@ export function forwarding(
     ...pickProperties(flag, ['variations', ...servedProperties]),
     metadata: { ...flag.metadata, [mark]: flag.key },
     enabled: true,
-    ...targetingFor(flag),
+    ...buildTargeting(flag),
     environments:
       startingOff.length > 0 ? Object.fromEntries(startingOff.map((place) => [place, { enabled: true }])) : undefined,
   })
 }
 
-function targetingFor(
+function buildTargeting(
   flag: FlagDefinition,
 ): Pick<FlagDefinition, 'fallthrough' | 'offVariation' | 'prerequisites' | 'rules'> {
   const names = Object.keys(flag.variations)
-  const rulesFor = (served: readonly string[]) =>
+  const buildRules = (served: readonly string[]) =>
     served.map((variation) => ({ if: { flag: flag.key, variations: [variation] }, serve: { variation } }))
   const { offVariation: off } = flag
   const alwaysServes = [defaultEnvironment, ...Object.keys(flag.environments ?? {})].every(
-    (name) => settingsIn(flag, name).targeting.fallthrough !== undefined,
+    (name) => getEffectiveSettings(flag, name).targeting.fallthrough !== undefined,
   )
   // Programs must get their own default where the flag serves nothing.
-  if (off === undefined || !alwaysServes) return { rules: rulesFor(names) }
+  if (off === undefined || !alwaysServes) return { rules: buildRules(names) }
   const others = names.filter((name) => name !== off)
-  if (others.length > 1) return { offVariation: off, rules: rulesFor(others), fallthrough: { variation: off } }
+  if (others.length > 1) return { offVariation: off, rules: buildRules(others), fallthrough: { variation: off } }
   // SDKs of other servers know prerequisites, but no conditions on flags.
   const [only = off] = others
   return {

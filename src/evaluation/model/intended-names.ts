@@ -9,7 +9,7 @@ const parameters: Readonly<Record<string, readonly (readonly string[])[]>> = {
 }
 
 /** Returns the spellings of a name: `userid`, `userId`, `UserID`, `user-id`, `USER_ID` and others. */
-function spellingsOf(words: readonly string[]): string[] {
+function listSpellings(words: readonly string[]): string[] {
   const cases = words.map((word) => [word, word.charAt(0).toUpperCase() + word.slice(1), word.toUpperCase()])
   return ['', '_', '-'].flatMap((separator) =>
     cases.reduce((starts, ends) => starts.flatMap((start) => ends.map((end) => `${start}${separator}${end}`))),
@@ -18,7 +18,7 @@ function spellingsOf(words: readonly string[]): string[] {
 
 function correctNames(): ReadonlyMap<string, string> {
   const named = Object.entries(parameters).flatMap(([name, spellings]) =>
-    spellings.flatMap(spellingsOf).map((spelling) => [spelling, name] as const),
+    spellings.flatMap(listSpellings).map((spelling) => [spelling, name] as const),
   )
   return new Map(named.filter(([spelling]) => spelling !== 'targetingKey'))
 }
@@ -30,13 +30,14 @@ function correctNames(): ReadonlyMap<string, string> {
 export const intendedNames = /* @__PURE__ */ correctNames()
 
 /** Returns the warning for an attribute whose name resembles that of a missing parameter. */
-export function misspelled(name: string, intended: string): string {
+export function describeMisspelling(name: string, intended: string): string {
   return `${name} is an attribute, and ${intended} is missing`
 }
 
 /** Returns a warning if the context has an attribute such as `userId`, but no `targetingKey`. */
 export function subjectWarning(context: EvaluationContext): string | undefined {
   if (context.targetingKey !== undefined) return undefined
-  for (const name in context) if (intendedNames.get(name) === 'user_id') return misspelled(name, 'targetingKey')
+  for (const name in context)
+    if (intendedNames.get(name) === 'user_id') return describeMisspelling(name, 'targetingKey')
   return undefined
 }

@@ -10,7 +10,7 @@ export interface PendingStep {
 }
 
 /** Returns the scheduled, waiting and suspended steps that a rollout has left, in their order. */
-export function pendingSteps(rollout: Partial<Rollout> | undefined, nowMs: number): readonly PendingStep[] {
+export function listPendingSteps(rollout: Partial<Rollout> | undefined, nowMs: number): readonly PendingStep[] {
   const { weights = [], schedule = [], waitingSteps, release } = rollout ?? {}
   if (waitingSteps) return listStepsAbove(weights, waitingSteps)
   const scheduled = schedule.filter(({ at }) => Date.parse(at) > nowMs)
@@ -34,14 +34,14 @@ function listStepsAbove(weights: readonly Weight[], plan: Release): readonly Pen
  * Returns a settings patch that holds a rollout at these weights and cancels its remaining steps. The patch contains
  * the whole rollout, because the environment may have inherited it.
  */
-export function pausePatch(rollout: Rollout, weights: readonly Weight[]): object {
+export function createPausePatch(rollout: Rollout, weights: readonly Weight[]): object {
   return { fallthrough: { rollout: { ...rollout, weights, schedule: null, curve: null, waitingSteps: null } } }
 }
 
 /** Returns a settings patch that takes the next step now and keeps the later ones. */
-export function nextStepPatch(rollout: Rollout, nowMs: number): object {
-  const [{ weights } = rollout, ...later] = pendingSteps(rollout, nowMs)
-  if (later.length === 0) return pausePatch(rollout, weights)
+export function createNextStepPatch(rollout: Rollout, nowMs: number): object {
+  const [{ weights } = rollout, ...later] = listPendingSteps(rollout, nowMs)
+  if (later.length === 0) return createPausePatch(rollout, weights)
   return {
     fallthrough: {
       rollout: { ...rollout, weights, ...(rollout.schedule && { schedule: later.filter(({ at }) => at) }) },

@@ -14,23 +14,23 @@ interface Found {
   readonly segments: Map<string, string>
 }
 
-/** Returns the references of a flag in one environment. `pathOf` returns the paths of its properties. */
-export function flagReferences(
+/** Returns the references of a flag in one environment. `locate` returns the paths of its properties. */
+export function collectFlagReferences(
   targeting: Targeting,
-  pathOf: (property: keyof Targeting) => string = (property) => property,
+  locate: (property: keyof Targeting) => string = (property) => property,
 ): References {
   const { prerequisites = [], rules = [] } = targeting
   // Most flags have no references, so their paths are not needed.
   if (prerequisites.length === 0 && !rules.some((rule) => namesOthers(rule.if))) return noReferences
   const found: Found = { flags: new Map(), segments: new Map() }
   for (const [index, { flag }] of prerequisites.entries()) {
-    note(found.flags, flag, `${pathOf('prerequisites')}[${index}].flag`)
+    note(found.flags, flag, `${locate('prerequisites')}[${index}].flag`)
   }
-  for (const [index, rule] of rules.entries()) search(rule.if, `${pathOf('rules')}[${index}].if`, found)
+  for (const [index, rule] of rules.entries()) search(rule.if, `${locate('rules')}[${index}].if`, found)
   return found
 }
 
-export function segmentReferences(segment: SegmentDefinition): References {
+export function collectSegmentReferences(segment: SegmentDefinition): References {
   const found: Found = { flags: new Map(), segments: new Map() }
   if (segment.if) search(segment.if, 'if', found)
   return found
@@ -58,7 +58,7 @@ function note(paths: Map<string, string>, key: string, path: string): void {
 }
 
 /** Returns all keys that are reachable from the start keys, which are included. */
-export function reachableFrom(start: Iterable<string>, next: (key: string) => Iterable<string>): Set<string> {
+export function findReachable(start: Iterable<string>, next: (key: string) => Iterable<string>): Set<string> {
   const reached = new Set(start)
   // Iterating over a set includes elements that are added meanwhile.
   for (const key of reached) for (const named of next(key)) reached.add(named)
@@ -66,20 +66,20 @@ export function reachableFrom(start: Iterable<string>, next: (key: string) => It
 }
 
 /** Returns the reachable keys from which `target` is reachable. */
-export function leadingTo(
+export function findAncestors(
   target: string,
   start: Iterable<string>,
   next: (key: string) => Iterable<string>,
 ): ReadonlySet<string> {
   const namedBy = new Map<string, string[]>()
-  for (const key of reachableFrom(start, next)) {
+  for (const key of findReachable(start, next)) {
     for (const named of next(key)) {
       const users = namedBy.get(named)
       if (users) users.push(key)
       else namedBy.set(named, [key])
     }
   }
-  return reachableFrom([target], (key) => namedBy.get(key) ?? [])
+  return findReachable([target], (key) => namedBy.get(key) ?? [])
 }
 
 /** Deeper chains count as endless. */
@@ -90,7 +90,7 @@ const recursionMax = 1_000
  * depend on the starting point or on earlier compilations, so all nodes agree. Caches the result for each key until a
  * change.
  */
-export class Chains {
+export class ReferenceChains {
   readonly #next: (key: string) => Iterable<string>
   /** The longest chain from a key. Infinity for circular references. */
   readonly #lengths = new Map<string, number>()

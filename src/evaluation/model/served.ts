@@ -1,20 +1,20 @@
-import { settingsIn } from './effective-settings.ts'
+import { getEffectiveSettings } from './effective-settings.ts'
 import type { Flag, FlagDefinition, Rollout, Serve, Targeting, Weight } from './model.ts'
 import type { PendingStep } from './pending-steps.ts'
-import { pendingSteps } from './pending-steps.ts'
+import { listPendingSteps } from './pending-steps.ts'
 
 /** The default result of a flag in an environment, for users without a matching rule. */
-export interface Served {
+export interface DefaultResult {
   readonly enabled: boolean
   /** Shares of all users in basis points. Empty if the result is an expression or has no value. */
   readonly weights: readonly Weight[]
 }
 
-export function servedIn(flag: FlagDefinition, environment: string, nowMs: number): Served {
-  const { enabled, switchSchedule, targeting } = settingsIn(flag, environment)
+export function resolveDefaultResult(flag: FlagDefinition, environment: string, nowMs: number): DefaultResult {
+  const { enabled, switchSchedule, targeting } = getEffectiveSettings(flag, environment)
   const step = switchSchedule.findLast(({ at }) => Date.parse(at) <= nowMs)
   const { fallthrough, offVariation } = targeting
-  const weights = weightsOf(fallthrough, nowMs)
+  const weights = resolveWeights(fallthrough, nowMs)
   const coverage = fallthrough && 'rollout' in fallthrough ? fallthrough.rollout.coverage : undefined
   return { enabled: step?.enabled ?? enabled, weights: covered(weights, coverage, offVariation) }
 }
@@ -34,14 +34,14 @@ function covered(weights: readonly Weight[], coverage = 10_000, off: string | un
 }
 
 /** Returns the current weights, ignoring coverage. A fixed variation gets the full weight. */
-export function weightsOf(serve: Serve | undefined, nowMs: number): readonly Weight[] {
+export function resolveWeights(serve: Serve | undefined, nowMs: number): readonly Weight[] {
   if (!serve || 'jsonLogic' in serve) return []
   return 'variation' in serve ? [{ variation: serve.variation, weight: 10_000 }] : scheduled(serve.rollout, nowMs)
 }
 
 /**
- * Applies the schedule with the local clock. Unlike `weightsInForce`, it accepts drafts whose weights or steps are not
- * valid yet, and rounds each weight instead of the ends of the ranges.
+ * Applies the schedule with the local clock. Unlike `computeCurrentWeights`, it accepts drafts whose weights or steps
+ * are not valid yet, and rounds each weight instead of the ends of the ranges.
  */
 function scheduled({ weights, schedule = [], curve }: Rollout, nowMs: number): readonly Weight[] {
   const index = schedule.findLastIndex(({ at }) => Date.parse(at) <= nowMs)
@@ -58,40 +58,40 @@ function scheduled({ weights, schedule = [], curve }: Rollout, nowMs: number): r
 }
 
 /** Returns a two-variation flag's rollout share in basis points, or undefined for other flags. */
-export function rolledOut(flag: FlagDefinition, { weights }: Served): number | undefined {
+export function findRolloutShare(flag: FlagDefinition, { weights }: DefaultResult): number | undefined {
   if (Object.keys(flag.variations).length > 2 || weights.length === 0) return undefined
-  const off = offOf(flag)
+  const off = findOffVariation(flag)
   return weights.filter(({ variation }) => variation !== off).reduce((sum, { weight }) => sum + weight, 0)
 }
 
 /** Returns the variation that users in the rollout get. */
-export function onOf(flag: FlagDefinition): string {
-  const off = offOf(flag)
+export function findOnVariation(flag: FlagDefinition): string {
+  const off = findOffVariation(flag)
   return Object.keys(flag.variations).find((name) => name !== off) ?? ''
 }
 
 /** Returns the variation that users outside the rollout get from a two-variation flag. */
-export function offOf({ variations, offVariation }: FlagDefinition): string {
+export function findOffVariation({ variations, offVariation }: FlagDefinition): string {
   const names = Object.keys(variations)
   return offVariation ?? (names.includes('off') ? 'off' : (names[1] ?? ''))
 }
 
 /** Returns the rollout in an environment's default rule, if it has one. */
-export function rolloutIn(flag: FlagDefinition, environment: string): Rollout | undefined {
-  const { fallthrough } = settingsIn(flag, environment).targeting
+export function findDefaultRollout(flag: FlagDefinition, environment: string): Rollout | undefined {
+  const { fallthrough } = getEffectiveSettings(flag, environment).targeting
   return fallthrough && 'rollout' in fallthrough ? fallthrough.rollout : undefined
 }
 
 /** Returns the times of all scheduled steps in an environment, oldest first. */
-export function stepsMs(flag: FlagDefinition, environment: string): readonly number[] {
-  const { switchSchedule, targeting } = settingsIn(flag, environment)
+export function listStepTimes(flag: FlagDefinition, environment: string): readonly number[] {
+  const { switchSchedule, targeting } = getEffectiveSettings(flag, environment)
   const serves = [targeting.fallthrough, ...(targeting.rules ?? []).map(({ serve }) => serve)]
   const steps = serves.flatMap((serve) => (serve && 'rollout' in serve ? (serve.rollout.schedule ?? []) : []))
   return [...switchSchedule, ...steps].map(({ at }) => Date.parse(at)).sort((a, b) => a - b)
 }
 
 /** A flag that splits users between variations in an environment, or has a step pending. */
-export interface Running {
+export interface RunningRollout {
   readonly flag: Flag
   readonly rollout: Rollout
   /** The current shares of all users. */
@@ -100,8 +100,12 @@ export interface Running {
 }
 
 /** Returns the rollouts in progress. Scheduled ones come first, by next step, and then the most recently changed. */
-export function runningIn(flags: Iterable<Flag>, environment: string, nowMs: number): readonly Running[] {
-  const found = [...flags].flatMap((flag) => runningOf(flag, environment, nowMs) ?? [])
+export function listRunningRollouts(
+  flags: Iterable<Flag>,
+  environment: string,
+  nowMs: number,
+): readonly RunningRollout[] {
+  const found = [...flags].flatMap((flag) => findRunningRollout(flag, environment, nowMs) ?? [])
   const dueMs = ({ at }: PendingStep) => (at === undefined ? nowMs : Date.parse(at))
   return found.sort((a, b) => {
     if (a.next && b.next) return dueMs(a.next) - dueMs(b.next)
@@ -109,11 +113,11 @@ export function runningIn(flags: Iterable<Flag>, environment: string, nowMs: num
   })
 }
 
-function runningOf(flag: Flag, environment: string, nowMs: number): Running | undefined {
-  const rollout = rolloutIn(flag, environment)
+function findRunningRollout(flag: Flag, environment: string, nowMs: number): RunningRollout | undefined {
+  const rollout = findDefaultRollout(flag, environment)
   if (!rollout) return undefined
-  const { enabled, weights } = servedIn(flag, environment, nowMs)
-  const [next] = pendingSteps(rollout, nowMs)
+  const { enabled, weights } = resolveDefaultResult(flag, environment, nowMs)
+  const [next] = listPendingSteps(rollout, nowMs)
   const isDivided = weights.filter(({ weight }) => weight > 0).length > 1
   return enabled && (next || isDivided) ? { flag, rollout, weights, next } : undefined
 }

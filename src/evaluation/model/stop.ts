@@ -30,15 +30,15 @@ const deeds: Readonly<Record<StopAction, string>> = {
 }
 
 /** Returns one line such as "ann turned it off in qa at 2027-01-31T10:00:00Z (slow queries)". */
-export function stopText(stop: Stop, time = stop.at): string {
+export function describeStop(stop: Stop, time = stop.at): string {
   const { environment, action } = stop
   const place = environment === 'default' ? '' : ` in ${environment}`
-  const { author, cause } = stopOrigin(stop)
+  const { author, cause } = describeStopOrigin(stop)
   return printable(`${author} ${deeds[action]}${place} at ${time}${cause ? ` (${cause})` : ''}`)
 }
 
 /** Says who stopped a flag and why. Omits the start of a guard's reason, which only repeats the action. */
-export function stopOrigin({ by = 'a user', reason = '' }: Pick<Stop, 'by' | 'reason'>) {
+export function describeStopOrigin({ by = 'a user', reason = '' }: Pick<Stop, 'by' | 'reason'>) {
   const [, findings] = (by === 'guard' && /^A guard [^:]*: (.*?)\.?$/s.exec(reason)) || []
   return findings === undefined ? { author: by, cause: reason } : { author: 'a guard', cause: findings }
 }
@@ -51,7 +51,7 @@ type StopStates = Readonly<Record<StopAction, string>>
 const usualStates: StopStates = { off: 'stopped', back: 'stopped at 0%', pause: 'paused' }
 
 /** Describes what a write's diff cannot show: an emergency, or turning off a flag that was already off. */
-export function loggedStopTexts(
+export function describeLoggedStops(
   stops: readonly LoggedStop[] = [],
   hasDifferences = true,
   states = usualStates,

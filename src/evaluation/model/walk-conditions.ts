@@ -1,7 +1,7 @@
 import type { Condition, SegmentDefinition, Targeting } from './model.ts'
 
 /** Yields every condition of a flag's targeting or a segment, including nested ones. */
-export function conditionsOf({
+export function walkConditions({
   rules = [],
   if: condition,
 }: Pick<Targeting, 'rules'> & Pick<SegmentDefinition, 'if'>): readonly Condition[] {

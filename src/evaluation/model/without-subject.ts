@@ -3,7 +3,7 @@ import type { Evaluation, FlagDefinition, Weight } from './model.ts'
 export type Variations = Pick<FlagDefinition, 'variations' | 'offVariation'>
 
 /** True if a result means off. `false` does, unless the `other` variation is the flag's off variation. */
-export function isOffInsteadOf(
+export function meansOff(
   other: string | undefined,
   { variation, value }: Pick<Evaluation, 'variation' | 'value'>,
   offVariation: string | undefined,
@@ -19,5 +19,5 @@ export function weightWithoutSubject(
   const last = weights.at(-1)
   const [only, ...others] = weights.filter(({ weight }) => weight > 0)
   if (!only || others.length > 0) return last
-  return isOffInsteadOf(last?.variation, { ...only, value: variations[only.variation] }, offVariation) ? only : last
+  return meansOff(last?.variation, { ...only, value: variations[only.variation] }, offVariation) ? only : last
 }

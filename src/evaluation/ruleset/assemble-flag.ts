@@ -7,10 +7,10 @@ import { defaultEnvironment, pickTargeting } from '../model/effective-settings.t
 import type { EnvironmentSettings, Flag, Targeting } from '../model/model.ts'
 import type { definitionRegisterSchema, switchRegisterSchema } from '../model/schema.ts'
 import type { Lineage } from './envelope.ts'
-import { isDefaultPart, type PartStamps, settingsPart, versionOf } from './flag-version.ts'
+import { computeVersion, isDefaultPart, type PartStamps, settingsPart } from './flag-version.ts'
 import type { Generation } from './registers.ts'
-import { type FlagStop, noStops, overridden, type StoredStop, withEffect } from './stops.ts'
-import { type StoredRegister, sharedIfCommon } from './stored-register.ts'
+import { type FlagStop, findOverriddenSwitches, noStops, type StoredStop, withEffect } from './stops.ts'
+import { internCommonSettings, type StoredRegister } from './stored-register.ts'
 
 export type DefinitionData = z.infer<typeof definitionRegisterSchema>
 export type SwitchData = z.infer<typeof switchRegisterSchema>
@@ -34,7 +34,7 @@ export interface FlagRegisters {
 const off: SwitchData = { enabled: false }
 const noEnvironments: readonly string[] = []
 /** Cached, so that all flags of one write share a timestamp string. */
-const instantOf = memoize(64, (stamp) => formatInstant(stampToWallMs(stamp)))
+const formatStampTime = memoize(64, (stamp) => formatInstant(stampToWallMs(stamp)))
 
 /**
  * Assembles a flag from its registers, ignoring generations up to `ended` (see `Generation` in `registers.ts`). The
@@ -65,10 +65,11 @@ export class AssembledFlag implements FlagSource {
     this.#startingOff = startingOff
     const environments = new Set([...switches.keys(), ...targetings.keys()])
     environments.delete(defaultEnvironment)
-    this.#newest = newestOf(registers)
+    this.#newest = findNewestStamp(registers)
     const named = [...environments].filter((name) => this.#held(switches.get(name)) ?? this.#held(targetings.get(name)))
     this.stops = stops.length === 0 ? noStops : stops.map((stop) => withEffect(stop, switches))
-    const stopped = stops.length === 0 ? undefined : overridden(this.stops, named, (name) => this.#switchIn(name))
+    const stopped =
+      stops.length === 0 ? undefined : findOverriddenSwitches(this.stops, named, (name) => this.#findStoredSwitch(name))
     this.#overriding = stopped?.size ? stopped : undefined
     this.overridden = stopped?.size ? [...stopped.keys()] : noEnvironments
     // The state of most flags after a single write.
@@ -81,7 +82,7 @@ export class AssembledFlag implements FlagSource {
     this.version =
       isOfOneWrite && overriding.length === 0
         ? this.#newest
-        : versionOf(this.#newest, [...this.#parts(), ...overriding])
+        : computeVersion(this.#newest, [...this.#parts(), ...overriding])
     const added = this.overridden.filter((name) => name !== defaultEnvironment && !named.includes(name))
     this.environments = [...named, ...added].sort()
     this.notice = this.#notices()
@@ -100,7 +101,7 @@ export class AssembledFlag implements FlagSource {
   get generation(): Generation {
     const parts: Record<string, string> = {}
     const gone: Record<string, string> = {}
-    for (const [name, register] of partsOf(this.#registers)) {
+    for (const [name, register] of listParts(this.#registers)) {
       if (this.#isPart(name, register)) parts[name] = register.stamp
       else gone[name] = register.stamp
     }
@@ -115,7 +116,7 @@ export class AssembledFlag implements FlagSource {
   }
 
   /** Returns when the effective settings of an environment were written, including inherited ones. */
-  lastWritesIn(environment: string): LastWrites {
+  findLastWrites(environment: string): LastWrites {
     const find = (registers: ReadonlyMap<string, StoredRegister<unknown>>) =>
       this.#held(registers.get(environment)) ?? this.#held(registers.get(defaultEnvironment))
     const targeting = find(this.#registers.targetings)
@@ -140,14 +141,14 @@ export class AssembledFlag implements FlagSource {
 
   /** The environments in which the flag differs from `default` in more than `enabled`. */
   get environmentsWithRules(): readonly string[] {
-    return this.environments.filter((name) => this.hasRulesIn(name))
+    return this.environments.filter((name) => this.hasOwnRules(name))
   }
 
-  hasSwitchIn(environment: string): boolean {
+  hasOwnSwitch(environment: string): boolean {
     return this.#held(this.#registers.switches.get(environment))?.data !== undefined
   }
 
-  hasRulesIn(environment: string): boolean {
+  hasOwnRules(environment: string): boolean {
     if (environment === defaultEnvironment) return false
     const onOff = this.#held(this.#registers.switches.get(environment))
     const targeting = this.#held(this.#registers.targetings.get(environment))
@@ -156,7 +157,7 @@ export class AssembledFlag implements FlagSource {
   }
 
   /** Returns why an environment is unusable, or ''. */
-  brokenIn(environment: string): string {
+  explainUnusable(environment: string): string {
     const { definition, switches, targetings } = this.#registers
     const parts = new Map<string, StoredRegister<unknown> | undefined>([['definition', definition]])
     for (const name of environment === defaultEnvironment ? [environment] : [defaultEnvironment, environment]) {
@@ -173,14 +174,14 @@ export class AssembledFlag implements FlagSource {
   }
 
   /** Returns the stored switch of an environment, or undefined if it inherits one. */
-  #switchIn(environment: string): SwitchData | undefined {
+  #findStoredSwitch(environment: string): SwitchData | undefined {
     const initial = this.#startingOff.includes(environment) ? off : undefined
     return this.#held(this.#registers.switches.get(environment))?.data ?? initial
   }
 
   /** Returns the registers of the flag. */
   #parts(): readonly Part[] {
-    return partsOf(this.#registers).filter(([name, register]) => this.#isPart(name, register))
+    return listParts(this.#registers).filter(([name, register]) => this.#isPart(name, register))
   }
 
   /** True for the registers of this life, and for the three default ones, even if they belong to an earlier life. */
@@ -201,11 +202,11 @@ export class AssembledFlag implements FlagSource {
 
   #assemble(): Flag {
     const { namespace, key, definition, targetings } = this.#registers
-    const switchIn = (name: string) => (this.overridden.includes(name) ? off : this.#switchIn(name))
+    const findSwitch = (name: string) => (this.overridden.includes(name) ? off : this.#findStoredSwitch(name))
     const names = [...new Set([...this.environments, ...this.#startingOff])].sort()
     const environments = names.map((name): [string, EnvironmentSettings] => {
       const targeting = pickTargeting(this.#held(targetings.get(name))?.data ?? {})
-      return [name, sharedIfCommon({ ...switchIn(name), ...targeting })]
+      return [name, internCommonSettings({ ...findSwitch(name), ...targeting })]
     })
     const [, author] = this.#parts().find(([, { stamp }]) => stamp === this.#newest) ?? []
     return {
@@ -213,12 +214,12 @@ export class AssembledFlag implements FlagSource {
       namespace,
       ...(definition.data ?? { type: 'json', variations: {} }),
       enabled: false,
-      ...switchIn(defaultEnvironment),
+      ...findSwitch(defaultEnvironment),
       ...pickTargeting(this.#held(targetings.get(defaultEnvironment))?.data ?? {}),
       ...(environments.length > 0 && { environments: Object.fromEntries(environments) }),
       version: this.version,
-      createdAt: instantOf(newestBirth(this.#registers)),
-      updatedAt: instantOf(this.version),
+      createdAt: formatStampTime(newestBirth(this.#registers)),
+      updatedAt: formatStampTime(this.version),
       ...(author?.by !== undefined && { updatedBy: author.by }),
     }
   }
@@ -227,7 +228,7 @@ export class AssembledFlag implements FlagSource {
 type Part = readonly [name: string, register: StoredRegister<unknown>]
 
 /** Returns each register with its `partName`. */
-export function partsOf({ definition, switches, targetings }: Partial<FlagRegisters>): Part[] {
+export function listParts({ definition, switches, targetings }: Partial<FlagRegisters>): Part[] {
   const parts: Part[] = definition ? [['definition', definition]] : []
   for (const [environment, register] of switches ?? []) parts.push([settingsPart('switch', environment), register])
   for (const [environment, register] of targetings ?? []) parts.push([settingsPart('targeting', environment), register])
@@ -238,14 +239,14 @@ function all({ definition, switches, targetings }: FlagRegisters): StoredRegiste
   return [definition, ...switches.values(), ...targetings.values()]
 }
 
-export function stampsOf(parts: Iterable<readonly [name: string, register: StoredRegister<unknown>]>): PartStamps {
+export function collectStamps(parts: Iterable<readonly [name: string, register: StoredRegister<unknown>]>): PartStamps {
   return Object.fromEntries(Array.from(parts, ([name, { stamp }]) => [name, stamp]))
 }
 
 /**
  * Returns the newest stamp of any register, including deleted environments and winning writes of earlier generations.
  */
-function newestOf(registers: FlagRegisters): string {
+function findNewestStamp(registers: FlagRegisters): string {
   return all(registers).reduce((newest, { stamp }) => (stamp > newest ? stamp : newest), '')
 }
 

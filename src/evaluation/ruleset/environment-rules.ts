@@ -1,9 +1,15 @@
 import type { ReferencedFlag, Resolver, SegmentTest } from '../compile/compilation.ts'
 import { type CompiledFlag, compileFlag, type FlagSource } from '../compile/compiled-flag.ts'
-import { type ReferenceSource, stepsWithReferences } from '../compile/conditions/steps.ts'
-import { settingsIn } from '../model/effective-settings.ts'
+import { countStepsWithReferences, type ReferenceSource } from '../compile/conditions/steps.ts'
+import { getEffectiveSettings } from '../model/effective-settings.ts'
 import type { FlagDefinition, SegmentDefinition, Targeting } from '../model/model.ts'
-import { Chains, flagReferences, noReferences, type References, reachableFrom } from '../model/references.ts'
+import {
+  collectFlagReferences,
+  findReachable,
+  noReferences,
+  ReferenceChains,
+  type References,
+} from '../model/references.ts'
 
 /** The flags and segments of one namespace. */
 export interface NamespaceSource {
@@ -70,7 +76,7 @@ export class EnvironmentRules {
   }
 
   draft(definition: FlagDefinition): CompiledFlag {
-    return this.compileAlone({ definition, version: '', brokenIn: () => '', notice: '' })
+    return this.compileAlone({ definition, version: '', explainUnusable: () => '', notice: '' })
   }
 
   /** Invalidates and returns the compiled flags that depend on the flag. */
@@ -87,7 +93,7 @@ export class EnvironmentRules {
 
   readonly #namedFlags = (key: string): Iterable<string> => this.#references(key).flags.keys()
 
-  readonly #chains = new Chains(this.#namedFlags)
+  readonly #chains = new ReferenceChains(this.#namedFlags)
 
   readonly #resolver: Resolver = {
     segment: (key) => this.#source.segmentTest(key),
@@ -111,24 +117,29 @@ export class EnvironmentRules {
 
   /** Compiles a flag without keeping it. Keeps the flags that it refers to. */
   compileAlone(source: FlagSource): CompiledFlag {
-    const { targeting } = settingsIn(source.definition, this.#environment)
-    return compileFlag(source, this.#environment, this.#resolver, stepsWithReferences(targeting, this.#referenceSource))
+    const { targeting } = getEffectiveSettings(source.definition, this.#environment)
+    return compileFlag(
+      source,
+      this.#environment,
+      this.#resolver,
+      countStepsWithReferences(targeting, this.#referenceSource),
+    )
   }
 
   readonly #referenceSource: ReferenceSource = {
-    flag: (key) => this.#targetingOf(key),
+    flag: (key) => this.#findTargeting(key),
     segment: (key) => this.#source.segment(key),
   }
 
-  #targetingOf(key: string): Targeting | undefined {
+  #findTargeting(key: string): Targeting | undefined {
     const source = this.#source.flag(key)
-    return source && settingsIn(source.definition, this.#environment).targeting
+    return source && getEffectiveSettings(source.definition, this.#environment).targeting
   }
 
   /** A flag also depends on the segments of the flags that it refers to. */
   #noteUses(key: string): void {
     const { flags, segments } = this.#references(key)
-    const reached = reachableFrom(flags.keys(), this.#namedFlags)
+    const reached = findReachable(flags.keys(), this.#namedFlags)
     const behind = new Set(segments.keys())
     for (const named of reached) {
       noteDependent(this.#flagDependents, named, key)
@@ -143,8 +154,8 @@ export class EnvironmentRules {
   }
 
   #references(key: string): References {
-    const targeting = this.#targetingOf(key)
-    return targeting ? flagReferences(targeting) : noReferences
+    const targeting = this.#findTargeting(key)
+    return targeting ? collectFlagReferences(targeting) : noReferences
   }
 
   #dropDependents(dependents: Map<string, Set<string>>, key: string): Iterable<string> {

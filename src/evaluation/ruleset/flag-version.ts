@@ -17,7 +17,7 @@ export function settingsPart(part: keyof typeof defaultParts, environment: strin
 /** The information about a register that versions need. */
 interface Written {
   readonly stamp: string
-  /** Digest of the other registers of the flag after the write. See `digestOf`. Version 0.1.0 does not store it. */
+  /** Digest of the other registers of the flag after the write. See `digestStamps`. Version 0.1.0 does not store it. */
   readonly others: string | undefined
 }
 
@@ -29,12 +29,12 @@ interface Written {
  *
  * `parts` are the current registers, by name. The newest write need not be among them, because it can be a deletion.
  */
-export function versionOf(newest: string, parts: readonly (readonly [name: string, register: Written])[]): string {
+export function computeVersion(newest: string, parts: readonly (readonly [name: string, register: Written])[]): string {
   const [, author] = parts.find(([, { stamp }]) => stamp === newest) ?? []
   // Writes of version 0.1.0 do not state what their author had seen.
   if (author ? author.others === undefined : parts.every(([, { others }]) => others === undefined)) return newest
   const stamps = parts.map(([name, { stamp }]) => [name, stamp === newest ? '' : stamp] as const)
-  const digest = digestOf(stamps)
+  const digest = digestStamps(stamps)
   if (digest === author?.others) return newest
   const writtenMs = stamps.reduce((sum, [, stamp]) => sum + stampToWallMs(stamp), 0)
   return newest + writtenMs.toString(16).padStart(13, '0') + digest
@@ -49,7 +49,7 @@ export function isDefaultPart(name: string): boolean {
  * Identifies the parts of a flag with 16 hex digits, regardless of their order. The stamp of a part of the newest write
  * is ''; default parts with that stamp do not count. Returns '' if nothing remains.
  */
-export function digestOf(stamps: Iterable<readonly [name: string, stamp: string]>): string {
+export function digestStamps(stamps: Iterable<readonly [name: string, stamp: string]>): string {
   let high = 0
   let low = 0
   for (const [name, stamp] of stamps) {

@@ -1,5 +1,5 @@
 import type { CompiledFlag } from '../compile/compiled-flag.ts'
-import { settingsIn } from '../model/effective-settings.ts'
+import { getEffectiveSettings } from '../model/effective-settings.ts'
 import type { AssembledFlag } from './assemble-flag.ts'
 import type { SharedForms } from './environment-rules.ts'
 
@@ -17,8 +17,8 @@ export class InheritedForms implements SharedForms {
 
   find(key: string, environment: string, compile: () => CompiledFlag): CompiledFlag {
     const source = this.#flag(key)
-    if (!source || source.hasRulesIn(environment)) return compile()
-    const { enabled, switchSchedule } = settingsIn(source.definition, environment)
+    if (!source || source.hasOwnRules(environment)) return compile()
+    const { enabled, switchSchedule } = getEffectiveSettings(source.definition, environment)
     // An environment with a switch of its own does not inherit the schedule.
     if (switchSchedule.length > 0) return compile()
     const forms = enabled ? this.#on : this.#off

@@ -1,6 +1,6 @@
 import { defaultEnvironment } from '../model/effective-settings.ts'
 import type { FlagDefinition } from '../model/model.ts'
-import { flagReferences, reachableFrom } from '../model/references.ts'
+import { collectFlagReferences, findReachable } from '../model/references.ts'
 import type { AssembledFlag } from './assemble-flag.ts'
 import { EnvironmentRules, type NamespaceSource } from './environment-rules.ts'
 
@@ -69,26 +69,26 @@ export class InvalidFlags {
   #isInvalid(key: string): boolean {
     const flag = this.#source.flag(key)
     if (!flag) return false
-    const { flags, segments } = referencesOf(flag.definition)
+    const { flags, segments } = collectReferences(flag.definition)
     for (const name of flags) this.#noteDependent(`flag ${name}`, key)
     for (const name of this.#source.segmentsBehind(segments)) this.#noteDependent(`segment ${name}`, key)
     // A flag that refers to others can differ wherever they do.
     const environments = flags.length > 0 ? this.#environmentsBehind(key) : flag.environmentsWithRules
-    return [defaultEnvironment, ...environments].some((name) => this.#rulesIn(name).compileAlone(flag).fault !== '')
+    return [defaultEnvironment, ...environments].some((name) => this.#getRules(name).compileAlone(flag).fault !== '')
   }
 
-  #rulesIn(environment: string): EnvironmentRules {
+  #getRules(environment: string): EnvironmentRules {
     return this.#rules.getOrInsertComputed(environment, () => new EnvironmentRules(environment, this.#source))
   }
 
   #environmentsBehind(key: string): ReadonlySet<string> {
     const environments = new Set<string>()
-    reachableFrom([key], (name) => {
+    findReachable([key], (name) => {
       const flag = this.#source.flag(name)
       if (!flag) return []
       const { own, flags } = this.#outlines.getOrInsertComputed(name, () => ({
         own: flag.environmentsWithRules,
-        flags: referencesOf(flag.definition).flags,
+        flags: collectReferences(flag.definition).flags,
       }))
       for (const environment of own) environments.add(environment)
       return flags
@@ -107,8 +107,8 @@ export class InvalidFlags {
 }
 
 /** Returns the references in all environments. */
-function referencesOf(flag: FlagDefinition): Record<'flags' | 'segments', readonly string[]> {
-  const all = [flag, ...Object.values(flag.environments ?? {})].map((targeting) => flagReferences(targeting))
+function collectReferences(flag: FlagDefinition): Record<'flags' | 'segments', readonly string[]> {
+  const all = [flag, ...Object.values(flag.environments ?? {})].map((targeting) => collectFlagReferences(targeting))
   return {
     flags: all.flatMap(({ flags }) => [...flags.keys()]),
     segments: all.flatMap(({ segments }) => [...segments.keys()]),

@@ -4,15 +4,15 @@ import type { RulesetName } from '../../base/register-keys.ts'
 import type { CompiledFlag } from '../compile/compiled-flag.ts'
 import { SegmentTests } from '../compile/conditions/segment-tests.ts'
 import { formatInstant } from '../compile/time/instant.ts'
-import type { Others } from '../model/dependents.ts'
+import type { OtherFlags } from '../model/dependents.ts'
 import { defaultEnvironment } from '../model/effective-settings.ts'
 import type { Flag, FlagDefinition, Segment } from '../model/model.ts'
-import { partKeysOf } from '../model/part-keys.ts'
+import { readPartKeys } from '../model/part-keys.ts'
 import { segmentRegisterSchema } from '../model/schema.ts'
 import { withoutUndefined } from '../model/values/well-formed.ts'
 import type { AssembledFlag, LastWrites } from './assemble-flag.ts'
 import { EnvironmentRules } from './environment-rules.ts'
-import { VersionDigest, versionOf } from './flag-version.ts'
+import { computeVersion, VersionDigest } from './flag-version.ts'
 import { InheritedForms } from './inherited-forms.ts'
 import { InvalidFlags, type StoredSource } from './invalid-flags.ts'
 import type { Generation } from './registers.ts'
@@ -47,7 +47,7 @@ interface StoredSegment {
 }
 
 /** The content of a namespace, and its flags compiled for each requested environment. */
-export class NamespaceRules implements Others {
+export class NamespaceRules implements OtherFlags {
   latestStamp: string
   readonly #namespace: string
   readonly #flags: Map<string, StoredFlag>
@@ -149,7 +149,7 @@ export class NamespaceRules implements Others {
     if (!startsOff && !this.#environments.has(environment)) this.#forget(environment)
     for (const [key, flag] of this.#flags) {
       // Most flags have received a switch before the environment was created.
-      if (flag.hasSwitchIn(environment)) continue
+      if (flag.hasOwnSwitch(environment)) continue
       if (!this.#touchedFlags.has(key)) this.#touchedFlags.set(key, flag.assembled)
       this.#flags.set(key, flag.startingOff(this.#startingOff))
     }
@@ -159,7 +159,7 @@ export class NamespaceRules implements Others {
     const before = this.#segments.get(key)?.register
     const register = new StoredRegister(value, segmentRegisterSchema, before)
     this.#bytes += register.bytes - (before?.bytes ?? 0)
-    this.#digestOf(defaultEnvironment).replace(
+    this.#getDigest(defaultEnvironment).replace(
       `segment ${key}`,
       before?.live ? before.stamp : undefined,
       register.live ? register.stamp : undefined,
@@ -217,12 +217,12 @@ export class NamespaceRules implements Others {
     this.#count(before, -1)
     this.#count(after, 1)
     for (const name of new Set([defaultEnvironment, ...(before?.environments ?? []), ...(after?.environments ?? [])]))
-      this.#digestOf(name).replace(key, versionIn(before, name), versionIn(after, name))
+      this.#getDigest(name).replace(key, getEnvironmentVersion(before, name), getEnvironmentVersion(after, name))
     if (flag?.isEmpty()) this.#flags.delete(key)
     for (const rules of this.#byEnvironment.values()) rules.flagChanged(key)
   }
 
-  #digestOf(environment: string): VersionDigest {
+  #getDigest(environment: string): VersionDigest {
     return this.#digests.getOrInsertComputed(environment, () => new VersionDigest())
   }
 
@@ -244,7 +244,7 @@ export class NamespaceRules implements Others {
   /** See `Ruleset.compileSegments`. */
   *compileSegments(): Generator<undefined, void> {
     for (const segment of this.segments()) {
-      for (const key of [...partKeysOf(segment), segment.key]) {
+      for (const key of [...readPartKeys(segment), segment.key]) {
         this.#tests.find(key)
         yield
       }
@@ -258,11 +258,11 @@ export class NamespaceRules implements Others {
   }
 
   /** Returns the number of flags that an environment has not compiled yet. */
-  uncompiledIn(environment: string): number {
+  countUncompiled(environment: string): number {
     return this.#keys().length - this.rules(environment).size
   }
 
-  faultOf(environment: string, key: string): string {
+  findFault(environment: string, key: string): string {
     const source = this.#source.flag(key)
     return source ? this.rules(environment).compileAlone(source).fault : ''
   }
@@ -272,7 +272,7 @@ export class NamespaceRules implements Others {
   }
 
   /** See `Ruleset.version`. */
-  versionIn(environment: string): string {
+  getEnvironmentVersion(environment: string): string {
     const [shared, own] = [defaultEnvironment, environment].map((name) => (this.#digests.get(name) ?? noVersions).text)
     return `${shared}${own}${this.#startingOff.includes(environment) ? ' off' : ''}`
   }
@@ -300,7 +300,7 @@ export class NamespaceRules implements Others {
   }
 
   rules(environment: string): EnvironmentRules {
-    return this.#byEnvironment.get(environment) ?? this.#rulesOf(environment)
+    return this.#byEnvironment.get(environment) ?? this.#getRules(environment)
   }
 
   /** Compiles a definition that is not stored. It can contain new environments. */
@@ -311,7 +311,7 @@ export class NamespaceRules implements Others {
     return rules.draft(definition)
   }
 
-  #rulesOf(environment: string): EnvironmentRules {
+  #getRules(environment: string): EnvironmentRules {
     const name = this.environment(environment)
     let rules = this.#byEnvironment.get(name)
     if (!rules) {
@@ -322,7 +322,7 @@ export class NamespaceRules implements Others {
   }
 
   lastWrites(key: string, environment: string): LastWrites | undefined {
-    return this.#flags.get(key)?.assembled?.lastWritesIn(environment)
+    return this.#flags.get(key)?.assembled?.findLastWrites(environment)
   }
 
   stops(key?: string): readonly FlagStop[] {
@@ -354,12 +354,12 @@ export class NamespaceRules implements Others {
   segmentVersion(key: string): string | undefined {
     const segment = this.segment(key)
     if (!segment) return undefined
-    const parts = [key, ...partKeysOf(segment)].flatMap((name) => {
+    const parts = [key, ...readPartKeys(segment)].flatMap((name) => {
       const register = this.#segments.get(name)?.register
       return register?.live ? [[name, register] as const] : []
     })
     const newest = parts.reduce((later, [, { stamp }]) => (stamp > later ? stamp : later), '')
-    return versionOf(newest, parts)
+    return computeVersion(newest, parts)
   }
 
   segments(): readonly Segment[] {
@@ -442,14 +442,14 @@ export class NamespaceRules implements Others {
 
   #countIssues(): number {
     const segments = [...this.#segments].filter(
-      ([key, { register }]) => register.live && this.#tests.faultOf(key) !== '',
+      ([key, { register }]) => register.live && this.#tests.findFault(key) !== '',
     )
     return this.invalidFlags().size + segments.length
   }
 }
 
 /** Returns undefined if there is no flag, or if it does not name the environment. */
-function versionIn(flag: AssembledFlag | undefined, environment: string): string | undefined {
+function getEnvironmentVersion(flag: AssembledFlag | undefined, environment: string): string | undefined {
   const isNamed = environment === defaultEnvironment || flag?.environments.includes(environment)
   return isNamed ? flag?.versionOfSettings(environment) : undefined
 }

@@ -23,7 +23,7 @@ export class Preparation {
   *take(changes: Iterable<RegisterValue>): Generator<undefined, void> {
     for (const register of changes) {
       const name = parseRulesetKey(register.key)
-      if (name) this.#nextOf(name.namespace).take(name, register)
+      if (name) this.#getNextRules(name.namespace).take(name, register)
       yield
     }
   }
@@ -38,7 +38,7 @@ export class Preparation {
   *compile(): Generator<undefined, void> {
     for (const [namespace, next] of this.#next) {
       next.follow(this.#next.get(allNamespaces) ?? this.#rules.get(allNamespaces))
-      yield* next.assembleAhead(this.#touchedIn(namespace).flags)
+      yield* next.assembleAhead(this.#getTouched(namespace).flags)
       this.#settle(namespace, next)
       yield* next.compile()
     }
@@ -58,19 +58,19 @@ export class Preparation {
     }
   }
 
-  #nextOf(namespace: string): NamespaceRules {
+  #getNextRules(namespace: string): NamespaceRules {
     const next = this.#next.get(namespace) ?? new NamespaceRules(namespace, this.#rules.get(namespace))
     this.#next.set(namespace, next)
     return next
   }
 
-  #touchedIn(namespace: string) {
+  #getTouched(namespace: string) {
     return this.#touched.getOrInsertComputed(namespace, () => ({ flags: new Map(), segments: new Map() }))
   }
 
   #settle(namespace: string, next: NamespaceRules): void {
     const { flags, segments } = next.assemble()
-    const touched = this.#touchedIn(namespace)
+    const touched = this.#getTouched(namespace)
     for (const [key, version] of flags) touched.flags.set(key, version)
     for (const [key, version] of segments) touched.segments.set(key, version)
   }

@@ -8,8 +8,8 @@ import { sameJson } from '../model/values/same-json.ts'
 import { withoutUndefined } from '../model/values/well-formed.ts'
 import type { Lineage } from './envelope.ts'
 import { packData, sealEnvelope } from './envelope.ts'
-import { digestOf, type PartStamps, settingsPart } from './flag-version.ts'
-import { schemaOf } from './schema-of.ts'
+import { digestStamps, type PartStamps, settingsPart } from './flag-version.ts'
+import { findRequiredSchema } from './schema-of.ts'
 
 /**
  * A flag consists of several registers, one per independent decision: its definition, and for each environment its
@@ -47,7 +47,7 @@ export interface Generation {
 export interface Authorship extends Generation {
   /** Name of the author. */
   readonly by?: string
-  /** See `othersOf`. Required if the write does not include all registers of the flag. */
+  /** See `digestUnchanged`. Required if the write does not include all registers of the flag. */
   readonly others?: string
   /** The stops that the written switches overrule, if they can be on. */
   readonly ends?: readonly Pick<StopName, 'environment' | 'id'>[]
@@ -69,7 +69,7 @@ export function splitFlag(definition: FlagDefinition, authorship: Authorship): R
 }
 
 /** Returns the registers that differ between two definitions of a flag. Deletes those of removed environments. */
-export function changedRegisters(
+export function diffFlagRegisters(
   before: FlagDefinition,
   after: FlagDefinition,
   authorship: Authorship,
@@ -96,7 +96,7 @@ export function splitSegment(definition: SegmentDefinition, authorship: Authorsh
   return encode(keyOfSegment(definition), segmentData(definition), authorship)
 }
 
-export function changedSegmentRegisters(
+export function diffSegmentRegisters(
   before: SegmentDefinition,
   after: SegmentDefinition,
   authorship: Authorship,
@@ -152,13 +152,13 @@ function encode(
   contents: ReadonlyMap<string, object | null>,
   authorship: Authorship,
 ): RegisterChange[] {
-  const { birth, ended, by, ends = [], others = othersOf(authorship, contents) } = authorship
+  const { birth, ended, by, ends = [], others = digestUnchanged(authorship, contents) } = authorship
   return Array.from(contents, ([part, data]) => {
     const key = toRegisterKey(resource, part)
     if (data === null) return { key, value: null }
-    const overruled = part.startsWith('switch|') ? { ends: canBeOn(data) ? idsFor(part, ends) : [] } : undefined
+    const overruled = part.startsWith('switch|') ? { ends: canBeOn(data) ? listStopIds(part, ends) : [] } : undefined
     const envelope = {
-      schema: schemaOf(data),
+      schema: findRequiredSchema(data),
       birth,
       ended,
       ...authorship.traceLineage?.(part),
@@ -171,7 +171,7 @@ function encode(
 }
 
 /** Returns the ids of the stops that can cover a switch: those of its environment and of `default`. */
-function idsFor(part: string, stops: NonNullable<Authorship['ends']>): readonly string[] {
+function listStopIds(part: string, stops: NonNullable<Authorship['ends']>): readonly string[] {
   const covers = (environment: string) =>
     environment === defaultEnvironment || settingsPart('switch', environment) === part
   return stops.filter(({ environment }) => covers(environment)).map(({ id }) => id)
@@ -181,12 +181,12 @@ function idsFor(part: string, stops: NonNullable<Authorship['ends']>): readonly 
  * Returns the digest of the registers that a write does not change, for `computeVersion`. `written` maps the `partName`
  * of each changed register to its data, or to null for a deletion.
  */
-export function othersOf({ parts }: Generation, written: ReadonlyMap<string, unknown>): string | undefined {
+export function digestUnchanged({ parts }: Generation, written: ReadonlyMap<string, unknown>): string | undefined {
   if (!parts) return undefined
   const stamps = new Map(Object.entries(parts))
   for (const [part, value] of written) {
     if (value === null) stamps.delete(part)
     else stamps.set(part, '')
   }
-  return digestOf(stamps)
+  return digestStamps(stamps)
 }

@@ -1,7 +1,7 @@
 import { allNamespaces, parseRulesetKey } from '../../base/register-keys.ts'
 import { provideAllLibraries } from '../compile/all-libraries.ts'
 import type { CompiledFlag } from '../compile/compiled-flag.ts'
-import type { Others } from '../model/dependents.ts'
+import type { OtherFlags } from '../model/dependents.ts'
 import type { Flag, FlagDefinition, Segment } from '../model/model.ts'
 import type { LastWrites } from './assemble-flag.ts'
 import { NamespaceRules, type RulesetSize } from './namespace-rules.ts'
@@ -21,7 +21,7 @@ export interface Ruleset {
   /** Compiles flags that changed and were not used since, one per step. */
   compile(): Generator<undefined, void>
   /** Compiles the flags of one environment, one per step. Returns undefined if `all` needs little time anyway. */
-  compileIn(namespace: string, environment: string): Generator<undefined, void> | undefined
+  compileEnvironment(namespace: string, environment: string): Generator<undefined, void> | undefined
   /** Compiles segments, one part per step. Otherwise the first flag that uses long segments compiles them at once. */
   compileSegments(namespace: string): Generator<undefined, void>
   /** Searches the changed flags and segments for errors, one per step, so that `size` and `invalidFlags` are quick. */
@@ -29,7 +29,7 @@ export interface Ruleset {
   /** Returns the keys of the flags with an error in any environment. */
   invalidFlags(namespace: string): ReadonlySet<string>
   /** Returns the error of a flag in one environment, or ''. Unlike `find`, it does not keep the compiled flag. */
-  faultOf(namespace: string, environment: string, key: string): string
+  findFault(namespace: string, environment: string, key: string): string
   /** Identifies what an environment serves. Changes in other environments do not affect it. Equal on all nodes. */
   version(namespace: string, environment: string): string
   find(namespace: string, environment: string, key: string): CompiledFlag | undefined
@@ -43,7 +43,7 @@ export interface Ruleset {
   /** Returns the environments in which flags without settings are disabled, sorted. */
   startingOff(namespace: string): readonly string[]
   /** Returns the context that `lintFlag` needs. */
-  others(namespace: string): Others
+  others(namespace: string): OtherFlags
   flag(namespace: string, key: string): Flag | undefined
   /** Returns when the effective settings of a flag were written, or undefined if it does not exist. */
   lastWrites(namespace: string, key: string, environment: string): LastWrites | undefined
@@ -84,7 +84,7 @@ export function createRuleset(): Ruleset {
   const nothing = new NamespaceRules('')
   let preparation: Preparation | undefined
 
-  function rulesOf(namespace: string): NamespaceRules {
+  function getRules(namespace: string): NamespaceRules {
     return rules.get(namespace) ?? rules.get(allNamespaces) ?? nothing
   }
 
@@ -117,42 +117,42 @@ export function createRuleset(): Ruleset {
     *compile() {
       for (const home of [...rules.values()]) yield* home.compile()
     },
-    compileIn(namespace, environment) {
-      if (rulesOf(namespace).uncompiledIn(environment) <= compiledAtOnceMax) return undefined
+    compileEnvironment(namespace, environment) {
+      if (getRules(namespace).countUncompiled(environment) <= compiledAtOnceMax) return undefined
       return (function* () {
-        yield* rulesOf(namespace).compileSegments()
-        for (const { key } of rulesOf(namespace).flags()) {
-          rulesOf(namespace).rules(environment).find(key)
+        yield* getRules(namespace).compileSegments()
+        for (const { key } of getRules(namespace).flags()) {
+          getRules(namespace).rules(environment).find(key)
           yield
         }
       })()
     },
-    compileSegments: (namespace) => rulesOf(namespace).compileSegments(),
+    compileSegments: (namespace) => getRules(namespace).compileSegments(),
     *findInvalid() {
       for (const home of rules.values()) yield* home.findInvalid()
     },
-    invalidFlags: (namespace) => rulesOf(namespace).invalidFlags(),
-    faultOf: (namespace, environment, key) => rulesOf(namespace).faultOf(environment, key),
-    version: (namespace, environment) => rulesOf(namespace).versionIn(environment),
+    invalidFlags: (namespace) => getRules(namespace).invalidFlags(),
+    findFault: (namespace, environment, key) => getRules(namespace).findFault(environment, key),
+    version: (namespace, environment) => getRules(namespace).getEnvironmentVersion(environment),
     find: (namespace, environment, key) => rules.get(namespace)?.rules(environment).find(key),
-    all: (namespace, environment) => rulesOf(namespace).rules(environment).all(),
-    environment: (namespace, asked) => rulesOf(namespace).environment(asked),
-    startingOff: (namespace) => rulesOf(namespace).startingOff,
-    others: rulesOf,
-    flag: (namespace, key) => rulesOf(namespace).flag(key),
-    lastWrites: (namespace, key, environment) => rulesOf(namespace).lastWrites(key, environment),
-    stops: (namespace, key) => rulesOf(namespace).stops(key),
+    all: (namespace, environment) => getRules(namespace).rules(environment).all(),
+    environment: (namespace, asked) => getRules(namespace).environment(asked),
+    startingOff: (namespace) => getRules(namespace).startingOff,
+    others: getRules,
+    flag: (namespace, key) => getRules(namespace).flag(key),
+    lastWrites: (namespace, key, environment) => getRules(namespace).lastWrites(key, environment),
+    stops: (namespace, key) => getRules(namespace).stops(key),
     latestStamp: () => rules.values().reduce((max, { latestStamp }) => (latestStamp > max ? latestStamp : max), ''),
     allStops: () => [...rules.values()].flatMap((home) => home.stops()),
-    overridden: (namespace, key) => rulesOf(namespace).overridden(key),
-    flags: (namespace) => rulesOf(namespace).flags(),
-    segment: (namespace, key) => rulesOf(namespace).segment(key),
-    segmentVersion: (namespace, key) => rulesOf(namespace).segmentVersion(key),
-    segments: (namespace) => rulesOf(namespace).segments(),
-    isUsed: (namespace) => !rulesOf(namespace).isEmpty(),
+    overridden: (namespace, key) => getRules(namespace).overridden(key),
+    flags: (namespace) => getRules(namespace).flags(),
+    segment: (namespace, key) => getRules(namespace).segment(key),
+    segmentVersion: (namespace, key) => getRules(namespace).segmentVersion(key),
+    segments: (namespace) => getRules(namespace).segments(),
+    isUsed: (namespace) => !getRules(namespace).isEmpty(),
     namespaces: () => [...rules].flatMap(([name, home]) => (home.isEmpty() ? [] : [name])).sort(),
-    generation: (kind, namespace, key) => rulesOf(namespace).generation(kind, key),
-    draft: (definition, environment) => rulesOf(definition.namespace).draft(definition, environment),
+    generation: (kind, namespace, key) => getRules(namespace).generation(kind, key),
+    draft: (definition, environment) => getRules(definition.namespace).draft(definition, environment),
     bytes: () => [...rules.values()].reduce((sum, home) => sum + home.bytes, 0),
     size() {
       const sizes = [...rules.values()].map((home) => home.size())

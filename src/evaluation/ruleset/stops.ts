@@ -42,7 +42,7 @@ const encoder = new TextEncoder()
 const decoder = new TextDecoder()
 
 /** Returns the register for a new stop. Pass `null` to get its tombstone. */
-export function stopRegister(name: StopName, data: StopData | null): RegisterChange {
+export function createStopRegister(name: StopName, data: StopData | null): RegisterChange {
   return { key: stopRegisterKey(name), value: data && encoder.encode(JSON.stringify({ schema: 1, data })) }
 }
 
@@ -91,19 +91,19 @@ function overrulesInherited({ ends, live, stamp }: Switch, stop: StoredStop): bo
 }
 
 /**
- * Maps each environment whose switch would be on despite a stop to that stop. `switchIn` returns an environment's own
+ * Maps each environment whose switch would be on despite a stop to that stop. `findSwitch` returns an environment's own
  * switch, and `names` lists the environments that have one.
  */
-export function overridden(
+export function findOverriddenSwitches(
   stops: readonly FlagStop[],
   names: readonly string[],
-  switchIn: (environment: string) => Switch['data'],
+  findSwitch: (environment: string) => Switch['data'],
 ): ReadonlyMap<string, FlagStop> {
   const found = new Map<string, FlagStop>()
   const offs = stops.filter(({ action }) => action === 'off')
   const cover = (environment: string, stop: FlagStop) => {
-    const own = switchIn(environment)
-    const inherited = found.has(defaultEnvironment) ? undefined : switchIn(defaultEnvironment)
+    const own = findSwitch(environment)
+    const inherited = found.has(defaultEnvironment) ? undefined : findSwitch(defaultEnvironment)
     const effective = own ? { ...own, enabled: own.enabled ?? inherited?.enabled ?? false } : inherited
     if (effective && canBeOn(effective)) found.set(environment, stop)
   }
@@ -113,7 +113,7 @@ export function overridden(
   for (const stop of offs) {
     if (stop.environment !== defaultEnvironment) {
       if (!stop.isOverruled) cover(stop.environment, stop)
-    } else for (const name of names) if (!stop.exempt.includes(name) && switchIn(name)) cover(name, stop)
+    } else for (const name of names) if (!stop.exempt.includes(name) && findSwitch(name)) cover(name, stop)
   }
   return found
 }

@@ -5,7 +5,7 @@ import type { FlagPart } from '../../base/register-keys.ts'
 import { defaultEnvironment } from '../model/effective-settings.ts'
 import type { Targeting } from '../model/model.ts'
 import { definitionRegisterSchema, switchRegisterSchema, targetingRegisterSchema } from '../model/schema.ts'
-import { AssembledFlag, type DefinitionData, partsOf, type SwitchData, stampsOf } from './assemble-flag.ts'
+import { AssembledFlag, collectStamps, type DefinitionData, listParts, type SwitchData } from './assemble-flag.ts'
 import type { Generation } from './registers.ts'
 import { type FlagStop, noStops, type StoredStop } from './stops.ts'
 import { RegisterReader, StoredRegister } from './stored-register.ts'
@@ -51,8 +51,8 @@ export class StoredFlag {
   }
 
   /** True if the flag is the same whether or not it starts off in the environment. */
-  hasSwitchIn(environment: string): boolean {
-    return this.#registers.switches.has(environment) && this.assembled?.hasSwitchIn(environment) === true
+  hasOwnSwitch(environment: string): boolean {
+    return this.#registers.switches.has(environment) && this.assembled?.hasOwnSwitch(environment) === true
   }
 
   /** Returns a copy with a new register value. A stamp of '' removes the register completely. */
@@ -116,7 +116,7 @@ export class StoredFlag {
       birth: '',
       ended: [definition, onOff, targeting].reduce((newest, register) => later(newest, register?.stamp ?? ''), ''),
       parts: {},
-      gone: stampsOf(partsOf(this.#registers)),
+      gone: collectStamps(listParts(this.#registers)),
     }
   }
 

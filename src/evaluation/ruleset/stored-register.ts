@@ -2,7 +2,7 @@ import type { z } from 'zod'
 import { memoize } from '../../base/cache/memoize.ts'
 import { isObject } from '../../base/is-object.ts'
 import { readRegisterSchema } from '../../base/register-schema.ts'
-import { shapeIssues } from '../model/values/shape-issues.ts'
+import { toShapeIssues } from '../model/values/shape-issues.ts'
 import type { Lineage } from './envelope.ts'
 import { openEnvelope, takeSealed, unpackData } from './envelope.ts'
 import { schemaVersion } from './schema-version.ts'
@@ -17,7 +17,7 @@ const off = Object.freeze({ enabled: false })
 const sharedText = memoize(64, (text) => text)
 
 /** Interns settings that are empty or only a switch, which is the case for most environments. */
-export function sharedIfCommon<Data>(data: Data): Data {
+export function internCommonSettings<Data>(data: Data): Data {
   if (!isObject(data)) return data
   const { length } = Object.keys(data)
   if (length === 0) return empty as Data
@@ -79,7 +79,7 @@ export class StoredRegister<Data> {
         ? { follows: opened.follows, began: opened.began, edited: opened.edited }
         : undefined
     this.notice = kept === undefined ? '' : newer
-    this.#data = newer === '' ? sharedIfCommon(opened && unpackData(opened)) : kept
+    this.#data = newer === '' ? internCommonSettings(opened && unpackData(opened)) : kept
     if (typeof envelope === 'string') this.#broken = envelope
     else if (newer !== '') this.#broken = kept === undefined ? newer : ''
     else this.#broken = value === null || own ? '' : schema
@@ -92,7 +92,7 @@ export class StoredRegister<Data> {
   }
 
   get broken(): string {
-    if (typeof this.#broken !== 'string') this.#broken = issueOf(this.#data, this.#broken)
+    if (typeof this.#broken !== 'string') this.#broken = findSchemaIssue(this.#data, this.#broken)
     return this.#broken
   }
 }
@@ -131,9 +131,9 @@ function hasEqualBytes(a: Uint8Array, b: Uint8Array): boolean {
   return true
 }
 
-function issueOf(data: unknown, schema: z.ZodType): string {
+function findSchemaIssue(data: unknown, schema: z.ZodType): string {
   const parsed = schema.safeParse(data)
   if (parsed.success) return ''
-  const [issue] = shapeIssues(parsed.error)
+  const [issue] = toShapeIssues(parsed.error)
   return `has the wrong shape: ${issue?.path} ${issue?.message}`
 }

@@ -1,6 +1,6 @@
 import { FlagsError } from '../../base/errors.ts'
 import type { ResourceChange } from '../../catalog/model/resource-change.ts'
-import { renamedTo } from '../../evaluation/model/former-key.ts'
+import { findRenameTarget } from '../../evaluation/model/former-key.ts'
 import type { Feature, NodeServices } from '../../node/feature.ts'
 import { alertRoute } from './routes.ts'
 
@@ -8,7 +8,7 @@ import { alertRoute } from './routes.ts'
 export function alerts({ catalog }: Pick<NodeServices, 'catalog'>): Feature {
   /** An alert reaches a renamed flag through its former key, so that key is in use. */
   function validate({ kind, namespace, key, before, after }: ResourceChange): void {
-    const renamed = kind === 'flag' && after === null ? renamedTo(before) : undefined
+    const renamed = kind === 'flag' && after === null ? findRenameTarget(before) : undefined
     if (renamed === undefined) return
     const isUsed = catalog.keys
       .list()

@@ -13,9 +13,9 @@ import {
   findUsedSegments,
   listNestedSegments,
 } from '../../catalog/writes/protected-effects.ts'
-import { defaultEnvironment, pickTargeting, settingsIn } from '../../evaluation/model/effective-settings.ts'
+import { defaultEnvironment, getEffectiveSettings, pickTargeting } from '../../evaluation/model/effective-settings.ts'
 import type { FlagDefinition, Segment, SegmentDefinition } from '../../evaluation/model/model.ts'
-import { flagReferences, reachableFrom } from '../../evaluation/model/references.ts'
+import { collectFlagReferences, findReachable } from '../../evaluation/model/references.ts'
 import { sameJson } from '../../evaluation/model/values/same-json.ts'
 import type { ProposalStatus, ShownChange } from './ports.ts'
 
@@ -121,8 +121,10 @@ export class ServedBefore {
 
   #refersTo(flag: FlagDefinition, namespace: string, segment: string): boolean {
     const names = this.#proposal.environments.map(({ environment }) => environment)
-    const named = names.flatMap((name) => [...flagReferences(settingsIn(flag, name).targeting).segments.keys()])
-    return reachableFrom(named, (key) => listNestedSegments(this.#deps.ruleset.segment(namespace, key))).has(segment)
+    const named = names.flatMap((name) => [
+      ...collectFlagReferences(getEffectiveSettings(flag, name).targeting).segments.keys(),
+    ])
+    return findReachable(named, (key) => listNestedSegments(this.#deps.ruleset.segment(namespace, key))).has(segment)
   }
 
   /** Returns a segment before the write `version`, or undefined if the log no longer has it. */
@@ -149,8 +151,8 @@ function lastServed(history: readonly LogEntry[], environment: string): Served |
 
 /** Returns the flag with the targeting that an environment served. Null is a setting that it did not have. */
 function withServed(flag: FlagDefinition, environment: string, served: FlagDefinition | undefined): FlagDefinition {
-  const then = served ? pickTargeting(settingsIn(served, environment).targeting) : {}
-  const now = pickTargeting(settingsIn(flag, environment).targeting)
+  const then = served ? pickTargeting(getEffectiveSettings(served, environment).targeting) : {}
+  const now = pickTargeting(getEffectiveSettings(flag, environment).targeting)
   const names = [...new Set([...Object.keys(then), ...Object.keys(now)])] as (keyof typeof then)[]
   return names
     .filter((name) => !sameJson(then[name], now[name]))

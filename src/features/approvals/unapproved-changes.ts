@@ -7,7 +7,7 @@ import { findWholeKey } from '../../catalog/model/segment-parts.ts'
 import type { Catalog } from '../../catalog/ports.ts'
 import { affects, onlyPauses, segmentsUsedBy } from '../../catalog/writes/protected-effects.ts'
 import type { FlagDefinition } from '../../evaluation/model/model.ts'
-import { stampIn } from '../../evaluation/model/version-order.ts'
+import { extractStamp } from '../../evaluation/model/version-order.ts'
 import type { AppliedChange } from '../../evaluation/ruleset/ruleset.ts'
 import type { UnseenMerge } from './unseen-merges.ts'
 
@@ -89,7 +89,7 @@ function* unapprovedIn(
   const found = new Map<string, Unapproved>()
   const [newest] = log.history(namespace, kind, key, 1)
   // A new node receives the log after the flags.
-  if (!newest || isPermitted(newest) || (version && newest.version !== stampIn(version))) return found
+  if (!newest || isPermitted(newest) || (version && newest.version !== extractStamp(version))) return found
   const atMs = Date.parse(newest.at)
   // A node that was connected knew of older rules.
   const isUnaware = ({ sinceMs }: Rule) =>

@@ -3,7 +3,7 @@ import type { Catalog } from '../../catalog/ports.ts'
 import { canBeEnabled, collectSettings } from '../../catalog/writes/protected-effects.ts'
 import type { FlagDefinition } from '../../evaluation/model/model.ts'
 import { sameJson } from '../../evaluation/model/values/same-json.ts'
-import { stampDigits, stampIn } from '../../evaluation/model/version-order.ts'
+import { extractStamp, stampDigits } from '../../evaluation/model/version-order.ts'
 import type { AppliedChange } from '../../evaluation/ruleset/ruleset.ts'
 import type { Protections } from './protections.ts'
 
@@ -34,7 +34,7 @@ export function unseenMerges(
       const flag = stored.get(namespace, key)
       const history = stored.history(namespace, key, searchedEntriesMax)
       // A new node receives the log after the flags.
-      if (!history.some((entry) => entry.version === stampIn(version ?? ''))) return []
+      if (!history.some((entry) => entry.version === extractStamp(version ?? ''))) return []
       const isSeen = (settings: object, environment: string) =>
         history.some(
           ({ after }) =>

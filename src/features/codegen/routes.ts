@@ -1,9 +1,9 @@
 import type { onSendHookHandler } from 'fastify'
 import { z } from 'zod'
-import { isForPages } from '../../evaluation/model/available-to.ts'
-import { settingsIn } from '../../evaluation/model/effective-settings.ts'
+import { isAvailableToBrowsers } from '../../evaluation/model/available-to.ts'
+import { getEffectiveSettings } from '../../evaluation/model/effective-settings.ts'
 import type { Flag, Json } from '../../evaluation/model/model.ts'
-import { commonType } from '../../evaluation/model/values/typed-values.ts'
+import { findCommonType } from '../../evaluation/model/values/typed-values.ts'
 import { readingManifest } from '../../http/access/access.ts'
 import { scopeOfRequest } from '../../http/access/scope.ts'
 import { addWarning } from '../../http/add-warning.ts'
@@ -36,7 +36,7 @@ const manifest: SdkTranslator<ManifestFlag> = {
 /** Returns the entry of a flag, or the reason why the generated code could not have a type or a default for it. */
 function manifestFlag(flag: Flag, environment: string): ManifestFlag | string {
   const { key, name, description, variations } = flag
-  const { offVariation = '' } = settingsIn(flag, environment).targeting
+  const { offVariation = '' } = getEffectiveSettings(flag, environment).targeting
   const defaultValue = Object.hasOwn(variations, offVariation) ? variations[offVariation] : undefined
   if (defaultValue === undefined) return 'it has no off variation, whose value would be the default'
   const type = typeOf(flag)
@@ -46,7 +46,7 @@ function manifestFlag(flag: Flag, environment: string): ManifestFlag | string {
 /** Uses the values, because the declared type of a flag can differ from them. */
 function typeOf({ variations }: Flag): ManifestFlag['type'] | undefined {
   const values = Object.values(variations)
-  const type = commonType(values)
+  const type = findCommonType(values)
   if (type === 'number') return values.every(Number.isSafeInteger) ? 'integer' : 'float'
   return type === 'json' ? 'object' : type
 }
@@ -55,7 +55,7 @@ type Manifest = Pick<Translation<ManifestFlag>, 'environment' | 'missing' | 'ite
 
 /** Returns what the key of a web page may receive, because visitors can read the generated code. */
 function forPages({ environment, items, missing }: Manifest, flag: (key: string) => Flag | undefined): Manifest {
-  const isShown = ([key]: readonly [string, unknown]) => isForPages(flag(key) ?? { availableTo: ['server'] })
+  const isShown = ([key]: readonly [string, unknown]) => isAvailableToBrowsers(flag(key) ?? { availableTo: ['server'] })
   const shown = [...items].filter(isShown)
   return {
     environment,

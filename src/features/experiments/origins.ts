@@ -4,7 +4,7 @@ import type { LogEntry } from '../../catalog/audit-log/log-entry.ts'
 import { formatInstant } from '../../evaluation/compile/time/instant.ts'
 import { defaultEnvironment } from '../../evaluation/model/effective-settings.ts'
 import type { Flag } from '../../evaluation/model/model.ts'
-import { formerKeyIn } from '../../evaluation/model/rename-reason.ts'
+import { parseFormerKey } from '../../evaluation/model/rename-reason.ts'
 import type { LastWrites } from '../../evaluation/ruleset/assemble-flag.ts'
 import type { Lineage } from '../../evaluation/ruleset/envelope.ts'
 import type { PartStamps } from '../../evaluation/ruleset/flag-version.ts'
@@ -53,7 +53,7 @@ function renamesOf(
   const find = (name: string, matches: (entry: LogEntry) => boolean) =>
     Iterator.from(log.readEntries(namespace, 'flag', name)).find(matches)
   const birth = find(key, ({ version }) => stampToWallMs(version) >= Date.parse(createdAt))
-  const formerKey = formerKeyIn(birth?.reason)
+  const formerKey = parseFormerKey(birth?.reason)
   if (!birth || formerKey === undefined) return []
   // An entry has the registers that its write has found.
   const { life } = find(formerKey, ({ version }) => version === birth.version) ?? {}

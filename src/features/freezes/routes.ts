@@ -7,7 +7,7 @@ import { namespaceOfSetting, requireEnvironment } from '../../catalog/writes/dec
 import { canBeEnabled } from '../../catalog/writes/protected-effects.ts'
 import { formatInstant } from '../../evaluation/compile/time/instant.ts'
 import type { Flag } from '../../evaluation/model/model.ts'
-import { stepsMs } from '../../evaluation/model/served.ts'
+import { listStepTimes } from '../../evaluation/model/served.ts'
 import type { Ruleset } from '../../evaluation/ruleset/ruleset.ts'
 import { administeringAll, readingOverview } from '../../http/access/access.ts'
 import { addWarning } from '../../http/add-warning.ts'
@@ -142,7 +142,7 @@ function plannedSteps(flags: readonly Flag[], { environment, from, until }: Free
   const untilMs = Date.parse(until)
   const found = flags.flatMap((flag) => {
     if (!canBeEnabled(flag, environment)) return []
-    return stepsMs(flag, environment)
+    return listStepTimes(flag, environment)
       .filter((atMs) => fromMs <= atMs && atMs < untilMs)
       .map((atMs) => `${encodeURI(flag.key)} at ${formatInstant(atMs)}`)
   })

@@ -7,7 +7,7 @@ import {
 } from '@modelcontextprotocol/server'
 import { z } from 'zod'
 import { printable } from '../../base/text/printable.ts'
-import { patchIn } from '../../evaluation/model/effective-settings.ts'
+import { toFlagPatch } from '../../evaluation/model/effective-settings.ts'
 import { type AgentApi, type AgentRequest, flagPath } from './api.ts'
 import { requestWithImpact } from './request-with-impact.ts'
 
@@ -91,7 +91,7 @@ export async function previewWrite(
 ): Promise<{ readonly impact: readonly string[]; readonly warnings: readonly Warning[] }> {
   const { method, body, query = {} } = request
   const { namespace, environment } = query
-  const draft = method === 'PATCH' ? { key: flag, patch: patchIn(environment, body) } : { flag: body }
+  const draft = method === 'PATCH' ? { key: flag, patch: toFlagPatch(environment, body) } : { flag: body }
   const preview: AgentRequest =
     kind === 'segment'
       ? { ...request, query: { ...query, dryRun: 'true' } }

@@ -5,9 +5,9 @@ import { metricPreviewsMax, watchedMetricsMax } from '../../base/limits.ts'
 import { stampToWallMs } from '../../base/register.ts'
 import { staggerMs } from '../../base/stagger-ms.ts'
 import type { PrometheusServer } from '../../config/prometheus-settings.ts'
-import { listFlagEnvironments, patchIn } from '../../evaluation/model/effective-settings.ts'
+import { listFlagEnvironments, toFlagPatch } from '../../evaluation/model/effective-settings.ts'
 import type { Flag, MetricGuard } from '../../evaluation/model/model.ts'
-import { rolloutIn, servedIn } from '../../evaluation/model/served.ts'
+import { findDefaultRollout, resolveDefaultResult } from '../../evaluation/model/served.ts'
 import type { Ruleset } from '../../evaluation/ruleset/ruleset.ts'
 import type { FlagChange } from './model/guard-stop.ts'
 import type { MetricReading, MetricStatus } from './model/metric-reading.ts'
@@ -75,7 +75,7 @@ export class MetricWatcher {
   /** Returns the latest readings, without contacting Prometheus. */
   report(flag: Flag, environment: string, nowMs: number): MetricStatus[] {
     const isWatched = this.#isWatched(flag, environment, nowMs)
-    return listMetricGuards(rolloutIn(flag, environment)).map((guard) => ({
+    return listMetricGuards(findDefaultRollout(flag, environment)).map((guard) => ({
       ...guard,
       ...(isWatched ? this.#findReading(guard, nowMs) : { state: 'inactive', points: [] }),
     }))
@@ -84,7 +84,7 @@ export class MetricWatcher {
   /** Like `report`, with an hour of points. Once a release is over, that is the hour around its end. */
   reportHistory(flag: Flag, environment: string, nowMs: number): Promise<MetricStatus[]> {
     if (this.#charts.round !== toRound(nowMs)) this.#charts = { round: toRound(nowMs), readings: new Map() }
-    const endedMs = Date.parse(rolloutIn(flag, environment)?.release?.endedAt ?? '') || nowMs
+    const endedMs = Date.parse(findDefaultRollout(flag, environment)?.release?.endedAt ?? '') || nowMs
     const afterEndMs = Math.max(endedMs, this.#findSwitchedMs(flag, environment)) + hourMs / 2
     const statuses = this.report(flag, environment, nowMs).map(async (status) => {
       const untilMs = status.state === 'inactive' ? Math.min(nowMs, afterEndMs) : nowMs
@@ -128,9 +128,9 @@ export class MetricWatcher {
   }
 
   #isWatched(flag: Flag, environment: string, nowMs: number): boolean {
-    const rollout = rolloutIn(flag, environment)
+    const rollout = findDefaultRollout(flag, environment)
     if (listUnexpiredMetricGuards(rollout, nowMs).length === 0) return false
-    if (!servedIn(flag, environment, nowMs).enabled) return false
+    if (!resolveDefaultResult(flag, environment, nowMs).enabled) return false
     if (findBlocker(flag, environment, nowMs, this.#ruleset.flag)) return false
     if (rollout?.waitingSteps) return true
     // Someone who turns the flag back on by hand has overruled the guard.
@@ -149,7 +149,7 @@ function toRound(atMs: number): number {
 function findGuardedReleases(flags: readonly Flag[]): readonly GuardedRelease[] {
   return flags.flatMap((flag) =>
     listFlagEnvironments(flag).flatMap((environment) => {
-      const guards = listMetricGuards(rolloutIn(flag, environment))
+      const guards = listMetricGuards(findDefaultRollout(flag, environment))
       return guards.length > 0 ? { flag, environment, guards } : []
     }),
   )
@@ -158,6 +158,6 @@ function findGuardedReleases(flags: readonly Flag[]): readonly GuardedRelease[] 
 function createStop({ namespace, key, version }: Flag, environment: string, breach: MetricStatus): FlagChange {
   const query = breach.query.length > 500 ? `${breach.query.slice(0, 500)}…` : breach.query
   const reason = `A guard turned the flag off: ${query} was ${describeMetric(breach)}.`
-  const patch = patchIn(environment, { enabled: false })
+  const patch = toFlagPatch(environment, { enabled: false })
   return { namespace, key, version, patch, reason, stop: { action: 'off', environment } }
 }

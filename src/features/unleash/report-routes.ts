@@ -5,7 +5,7 @@ import { importedAtOnceMax, reportedTimesMax } from '../../base/limits.ts'
 import { nodeTime } from '../../base/node-time.ts'
 import { forEachYielding } from '../../base/pauses/yield-every.ts'
 import type { Scope } from '../../base/scope.ts'
-import { settingsIn } from '../../evaluation/model/effective-settings.ts'
+import { getEffectiveSettings } from '../../evaluation/model/effective-settings.ts'
 import type { Json } from '../../evaluation/model/model.ts'
 import type { Access } from '../../http/access/access.ts'
 import { scopeOfRequest } from '../../http/access/scope.ts'
@@ -116,7 +116,8 @@ export function unleashReportRoutes(app: App, { access, catalog, meter, onReport
   ): void {
     const definition = catalog.ruleset.flag(scope.namespace, key)
     if (!definition || !catalog.ruleset.find(scope.namespace, scope.environment, key)?.isOn(nodeTime.wallMs())) return
-    for (const { flag, variations } of settingsIn(definition, scope.environment).targeting.prerequisites ?? []) {
+    for (const { flag, variations } of getEffectiveSettings(definition, scope.environment).targeting.prerequisites ??
+      []) {
       if (counted.has(flag)) continue
       counted.add(flag)
       const shares = variations.map((variation, i) => [variation, Math.floor((yes + i) / variations.length)] as const)

@@ -2,10 +2,10 @@ import { nodeTime } from '../../base/node-time.ts'
 import { forEachYielding, yieldEvery } from '../../base/pauses/yield-every.ts'
 import type { Catalog } from '../../catalog/ports.ts'
 import type { KeyUses } from '../../counters/key-uses.ts'
-import { scheduledInstants } from '../../evaluation/compile/time/scheduled-instants.ts'
-import { namedFlags } from '../../evaluation/model/dependents.ts'
+import { listScheduledInstants } from '../../evaluation/compile/time/scheduled-instants.ts'
+import { indexDependents } from '../../evaluation/model/dependents.ts'
 import type { Flag } from '../../evaluation/model/model.ts'
-import { flagReferences, reachableFrom, segmentReferences } from '../../evaluation/model/references.ts'
+import { collectFlagReferences, collectSegmentReferences, findReachable } from '../../evaluation/model/references.ts'
 import type { Ruleset } from '../../evaluation/ruleset/ruleset.ts'
 import type { FlagTotals } from './model/all-usage.ts'
 import { type AllUsage, allUsage, flagName } from './model/all-usage.ts'
@@ -77,7 +77,7 @@ type Judge = ReturnType<typeof judgeIn>
 /** Returns functions that return the entry of a stale or finished flag, and undefined for others. */
 function judgeIn({ ruleset }: Catalog, namespace: string, { used, recent, uncounted, days, nowMs }: Judgement) {
   const environments = decidingEnvironments([...ruleset.others(namespace).environments.keys()])
-  let namedBy: ReturnType<typeof namedFlags> | undefined
+  let namedBy: ReturnType<typeof indexDependents> | undefined
 
   /** Missing counts prove nothing, so the flag must have been observed for the whole period. */
   function isUnused(flag: Flag): boolean {
@@ -86,7 +86,7 @@ function judgeIn({ ruleset }: Catalog, namespace: string, { used, recent, uncoun
 
   function entryOf(flag: Flag, totals: FlagTotals | undefined) {
     const { key, owner, lifecycle, expectedUntil } = flag
-    namedBy ??= namedFlags(ruleset, namespace)
+    namedBy ??= indexDependents(ruleset, namespace)
     const { flags = [], segments = [] } = namedBy.get(key) ?? {}
     const { clients, services } = clientsOf(totals?.clients ?? [])
     const lastEvaluatedAt = totals?.lastEvaluatedMs ? new Date(totals.lastEvaluatedMs).toISOString() : null
@@ -137,18 +137,18 @@ function willChange({ flag, segment }: Ruleset, { namespace, key }: Flag, nowMs:
   const referencesOf = (name: string) => {
     const definition = flag(namespace, name)
     return definition
-      ? [definition, ...Object.values(definition.environments ?? {})].map((one) => flagReferences(one))
+      ? [definition, ...Object.values(definition.environments ?? {})].map((one) => collectFlagReferences(one))
       : []
   }
-  const flags = reachableFrom([key], (name) => referencesOf(name).flatMap((references) => [...references.flags.keys()]))
+  const flags = findReachable([key], (name) => referencesOf(name).flatMap((references) => [...references.flags.keys()]))
   const named = [...flags].flatMap((name) => referencesOf(name).flatMap(({ segments }) => [...segments.keys()]))
-  const segments = reachableFrom(named, (name) => {
+  const segments = findReachable(named, (name) => {
     const definition = segment(namespace, name)
-    return definition ? segmentReferences(definition).segments.keys() : []
+    return definition ? collectSegmentReferences(definition).segments.keys() : []
   })
   const definitions = [...flags].map((name) => flag(namespace, name))
   return [...definitions, ...[...segments].map((name) => segment(namespace, name))].some(
-    (definition) => definition && scheduledInstants(definition).some(({ atMs }) => atMs > nowMs),
+    (definition) => definition && listScheduledInstants(definition).some(({ atMs }) => atMs > nowMs),
   )
 }
 

@@ -7,7 +7,7 @@ import { isObject } from '../../base/is-object.ts'
 import { formatUtc } from '../../base/text/utc-text.ts'
 import type { ChangedDefinitions } from '../../catalog/audit-log/change-log.ts'
 import type { LogEntry } from '../../catalog/audit-log/log-entry.ts'
-import { loggedStopTexts } from '../../evaluation/model/stop.ts'
+import { describeLoggedStops } from '../../evaluation/model/stop.ts'
 import { bodyFor } from './chat.ts'
 import type { StoredWebhook, WebhookEvent } from './webhooks.ts'
 
@@ -59,7 +59,7 @@ const heldStates = { off: 'held off', back: 'held at 0 %', pause: 'held paused' 
 function changesIn({ kind, stops }: LogEntry, { before, after }: ChangedDefinitions) {
   if ((kind !== 'flag' && kind !== 'segment') || !isObject(before) || !isObject(after)) return {}
   const differences = describeChanges(before, after).map(formatChange)
-  const texts = [...differences, ...loggedStopTexts(stops, differences.length > 0, heldStates)]
+  const texts = [...differences, ...describeLoggedStops(stops, differences.length > 0, heldStates)]
   let left = changesCharactersMax
   const changes = texts.filter((text) => {
     left -= text.length

@@ -7,7 +7,7 @@ import { definitionProperties } from '../../evaluation/model/flag-properties.ts'
 import type { FlagDefinition } from '../../evaluation/model/model.ts'
 import { parseOverrideKey } from '../../evaluation/model/override-keys.ts'
 import { findReferencedSegments } from '../../evaluation/model/referenced-segments.ts'
-import { stepsMs } from '../../evaluation/model/served.ts'
+import { listStepTimes } from '../../evaluation/model/served.ts'
 import { sameJson } from '../../evaluation/model/values/same-json.ts'
 
 type Deps = Pick<Catalog, 'log' | 'ruleset'>
@@ -50,7 +50,7 @@ function flagChangeReaches({ log }: Pick<Deps, 'log'>, entry: LogEntry, environm
     return !explained || flagChangeReaches({ log }, explained, environment)
   }
   // A scheduled step changes no definition.
-  if (entry.version === entry.before) return stepsMs(after, environment).includes(Date.parse(entry.at))
+  if (entry.version === entry.before) return listStepTimes(after, environment).includes(Date.parse(entry.at))
   const before = log.definitionBefore(entry) as FlagDefinition | null
   if (!before || findAffectedEnvironments(before, after, [environment], Date.parse(entry.at)).length > 0) return true
   return definitionProperties.some((name) => name !== 'variations' && !sameJson(before[name], after[name]))

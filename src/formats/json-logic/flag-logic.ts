@@ -1,7 +1,7 @@
 import { isObject } from '../../base/is-object.ts'
 import { copiedTextMax, referenceDepthMax } from '../../base/limits.ts'
 import { parseInstant } from '../../evaluation/compile/time/instant.ts'
-import { type EffectiveSettings, settingsIn } from '../../evaluation/model/effective-settings.ts'
+import { type EffectiveSettings, getEffectiveSettings } from '../../evaluation/model/effective-settings.ts'
 import type {
   Condition,
   FlagDefinition,
@@ -12,7 +12,7 @@ import type {
   Serve,
   Targeting,
 } from '../../evaluation/model/model.ts'
-import { segmentReferences } from '../../evaluation/model/references.ts'
+import { collectSegmentReferences } from '../../evaluation/model/references.ts'
 import type { Variations } from '../../evaluation/model/without-subject.ts'
 import type { ExportSource } from '../export-source.ts'
 import { Inexpressible } from '../inexpressible.ts'
@@ -121,7 +121,7 @@ export class FlagLogic {
 
   /** Returns an expression with the name of the variation of a flag, or null. */
   #flag(flag: FlagDefinition): Json {
-    const settings = settingsIn(flag, this.#environment)
+    const settings = getEffectiveSettings(flag, this.#environment)
     const { rules = [], fallthrough, offVariation } = settings.targeting
     const variations = { variations: flag.variations, offVariation }
     const first = this.firstBranches(flag, settings)
@@ -140,7 +140,7 @@ export class FlagLogic {
       typeof condition === 'object' ? (this.#dialect.share?.(key, condition) ?? condition) : condition
     const segment = wholeSegment(key, this.#source.segment)
     if (!segment) throw new Inexpressible(`there is no segment "${key}"`)
-    const { flags, segments } = segmentReferences(segment)
+    const { flags, segments } = collectSegmentReferences(segment)
     const name = `segment "${key}"`
     if (flags.size + segments.size > 0) return share(this.#copy(name, () => this.#membership(segment)))
     // The limit of copies counts only the reference to a shared condition.

@@ -1,7 +1,7 @@
 import { isObject } from '../../base/is-object.ts'
-import { newCompilation, permissiveResolver } from '../../evaluation/compile/compilation.ts'
-import { library } from '../../evaluation/compile/libraries.ts'
-import { lenientVersion } from '../../evaluation/compile/vendors/flagd-operators.ts'
+import { createCompilation, permissiveResolver } from '../../evaluation/compile/compilation.ts'
+import { requireLibrary } from '../../evaluation/compile/libraries.ts'
+import { parseLenientVersion } from '../../evaluation/compile/vendors/flagd-operators.ts'
 import type { Condition, Json, Operator } from '../../evaluation/model/model.ts'
 import { always, never } from '../join-conditions.ts'
 import { attributeOf } from '../json-logic/attribute-of.ts'
@@ -103,7 +103,7 @@ function onVariable(expression: Json, variable: Json, compare: (actual: Attribut
 /** Returns undefined if the expression fails. */
 function resultsIfMissing(expression: Json, steps: readonly string[]): Record<'absent' | 'null', boolean> | undefined {
   try {
-    const { holds } = library('jsonLogic').compile(expression, '', newCompilation(permissiveResolver))
+    const { holds } = requireLibrary('jsonLogic').compile(expression, '', createCompilation(permissiveResolver))
     const withNull = steps.reduceRight<Record<string, Json> | null>((inner, step) => ({ [step]: inner }), null)
     return { absent: holds({}, 0), null: holds(withNull ?? {}, 0) }
   } catch {
@@ -161,7 +161,7 @@ function looseComparison(actual: Attribute, [numberOp, textOp, , signs]: Order, 
 }
 
 function version(actual: Attribute, operator: Json, value: Json): Rewrite {
-  const wanted = lenientVersion(value)
+  const wanted = parseLenientVersion(value)
   if (!wanted || operator === '==') return unknown
   const { major, minor } = wanted
   const between = (low: string, high: string) =>

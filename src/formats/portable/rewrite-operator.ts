@@ -1,8 +1,8 @@
 import { toNumber } from '../../evaluation/compile/conditions/operands.ts'
-import { library } from '../../evaluation/compile/libraries.ts'
-import { fold } from '../../evaluation/compile/vendors/goff-operators.ts'
+import { requireLibrary } from '../../evaluation/compile/libraries.ts'
+import { foldCase } from '../../evaluation/compile/vendors/goff-operators.ts'
 import { toInstant, toVersion } from '../../evaluation/compile/vendors/launchdarkly-operators.ts'
-import { compilePattern, wantedTexts } from '../../evaluation/compile/vendors/unleash-operators.ts'
+import { compilePattern, trimValues } from '../../evaluation/compile/vendors/unleash-operators.ts'
 import type { Condition, Json, Operator } from '../../evaluation/model/model.ts'
 import { never } from '../join-conditions.ts'
 import { type Attribute, and, attributeNamed, exactly, not, or, type Rewrite, unknown } from './rewrite.ts'
@@ -80,13 +80,13 @@ let capitalsByLetter: ReadonlyMap<string, string[]> | undefined
 
 /** Strings with an irregular capital are matched by a pattern that lists each letter's capitals. */
 function goffText(actual: Attribute, op: Operator, value: string, start = '', end = ''): Condition {
-  const folded = fold(value)
+  const folded = foldCase(value)
   const usual = actual.text(op, [folded], true)
   if (!/[iσς]|\u0307/.test(folded)) return usual
   // Only Unicode's first two planes have capitals.
   capitalsByLetter ??= Map.groupBy(
     Array.from({ length: 0x20000 }, (_, code) => String.fromCodePoint(code)).filter((one) => /\p{CWL}/u.test(one)),
-    fold,
+    foldCase,
   )
   const classes = [...folded].map((letter) => {
     const capitals = capitalsByLetter?.get(letter)
@@ -100,7 +100,10 @@ function goffOrder(op: Operator, ofNumber: (actual: Attribute, value: number) =>
   return (actual, [value]) =>
     typeof value === 'number'
       ? exactly(and(actual.is('number'), ofNumber(actual, value)))
-      : { known: not(actual.test('contains', irregularCapitals)), holds: actual.text(op, [fold(String(value))], true) }
+      : {
+          known: not(actual.test('contains', irregularCapitals)),
+          holds: actual.text(op, [foldCase(String(value))], true),
+        }
 }
 
 function truncatesToAtLeast(actual: Attribute, value: number): Condition {
@@ -111,7 +114,7 @@ function truncatesToAtMost(actual: Attribute, value: number): Condition {
   return value < 0 || !Number.isSafeInteger(value) ? actual.test('lte', [value]) : actual.test('lt', [value + 1])
 }
 
-function unleashText(op: Operator, read = wantedTexts): Rewriter {
+function unleashText(op: Operator, read = trimValues): Rewriter {
   return (actual, values, caseInsensitive) => ({
     known: or(actual.is('string'), actual.isMissing),
     holds: actual.test(op, read(values), caseInsensitive),
@@ -133,7 +136,7 @@ function unleashNumber(ops: readonly Operator[], matchesZero: (wanted: number) =
 
 function unleashVersion(op: Operator): Rewriter {
   return (actual, [value]) => {
-    const wanted = typeof value === 'string' && library('semver').parse(value)
+    const wanted = typeof value === 'string' && requireLibrary('semver').parse(value)
     const holds = wanted ? and(actual.test('matches', ['^\\d+\\.\\d+\\.']), actual.test(op, [wanted.version])) : never
     return { known: or(actual.isVersion, actual.isNeverVersion), holds }
   }

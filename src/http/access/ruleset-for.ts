@@ -1,5 +1,5 @@
 import type { KeyHolder } from '../../catalog/audit-log/permissions.ts'
-import { isForPages } from '../../evaluation/model/available-to.ts'
+import { isAvailableToBrowsers } from '../../evaluation/model/available-to.ts'
 import type { Flag } from '../../evaluation/model/model.ts'
 import type { CompiledFlag, Ruleset } from '../../evaluation/ruleset/ruleset.ts'
 
@@ -23,7 +23,7 @@ export function rulesetFor(ruleset: Ruleset, caller: Pick<KeyHolder, 'browser'> 
 function withoutServerFlags(ruleset: Ruleset): Ruleset {
   /** Keyed by the original list, which every change replaces. */
   const lists = new WeakMap<readonly unknown[], readonly unknown[]>()
-  const isVisible = (flag: Flag | undefined) => flag !== undefined && isForPages(flag)
+  const isVisible = (flag: Flag | undefined) => flag !== undefined && isAvailableToBrowsers(flag)
   function visibleIn<T extends Flag | CompiledFlag>(flags: readonly T[]): readonly T[] {
     const existing = lists.get(flags) as readonly T[] | undefined
     if (existing) return existing

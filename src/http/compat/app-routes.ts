@@ -83,7 +83,7 @@ export function evaluateDocument(
   const { scope } = request
   const work = new WorkBudget(sent)
   function* evaluate(): Steps<string> {
-    yield* format.ruleset.compileIn(scope.namespace, scope.environment) ?? []
+    yield* format.ruleset.compileEnvironment(scope.namespace, scope.environment) ?? []
     const job = createJob(format, toEvaluationRequest(request, context), meter)
     anonymous.add(scope, toAnonymousCount(context), job.request.nowMs)
     return takeText(yield* bulkEvaluation(format.ruleset, scope).evaluateInSteps(job, work))

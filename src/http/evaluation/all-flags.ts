@@ -51,7 +51,7 @@ export function whenCompiled(
   { namespace, environment }: Scope,
   respond: Respond,
 ): ClientResponse | Later {
-  const steps = ruleset.compileIn(namespace, environment)
+  const steps = ruleset.compileEnvironment(namespace, environment)
   if (!steps) return respond()
   // Start compiling here, because a worker never runs `Later` but will need the flags for its next request.
   const compiled = yieldEvery(steps)

@@ -3,7 +3,7 @@ import { FlagsError } from '../../base/errors.ts'
 import type { Permissions } from '../../catalog/audit-log/permissions.ts'
 import type { Catalog } from '../../catalog/ports.ts'
 import { hasVersion } from '../../catalog/visibility/known-version.ts'
-import { isForPages } from '../../evaluation/model/available-to.ts'
+import { isAvailableToBrowsers } from '../../evaluation/model/available-to.ts'
 import type { Flag } from '../../evaluation/model/model.ts'
 import { scopeOf } from '../access/scope.ts'
 import type { Query } from '../query.ts'
@@ -67,7 +67,7 @@ export function createFreshness({ catalog, recent, requestSync }: FreshnessDeps)
 
 /** To a browser key, server-only flags must look as if they did not exist. */
 function isVisible(permissions: Permissions, flag: Flag | undefined): boolean {
-  return permissions.userIds || (flag !== undefined && isForPages(flag))
+  return permissions.userIds || (flag !== undefined && isAvailableToBrowsers(flag))
 }
 
 /**

@@ -3,7 +3,7 @@ import { FlagsError } from '../../base/errors.ts'
 import { isObject } from '../../base/is-object.ts'
 import type { Scope } from '../../base/scope.ts'
 import { cast } from '../../evaluation/compile/conditions/cast.ts'
-import { explanationOf } from '../../evaluation/compile/explain/explanation.ts'
+import { explainEvaluation } from '../../evaluation/compile/explain/explanation.ts'
 import type { Step } from '../../evaluation/compile/explain/trace.ts'
 import type { Evaluation, EvaluationContext, FlagType, Json } from '../../evaluation/model/model.ts'
 import type { CompiledFlag } from '../../evaluation/ruleset/ruleset.ts'
@@ -114,7 +114,7 @@ export function evaluateToResponse(
   { nowMs, explain }: NativeOptions,
 ): OpenResponse {
   if (!explain) return buildResult(flag, flag.evaluate(context, nowMs))
-  const { evaluation, steps } = explanationOf(flag, context, nowMs)
+  const { evaluation, steps } = explainEvaluation(flag, context, nowMs)
   return { ...buildResult(flag, evaluation), steps }
 }
 

@@ -1,7 +1,7 @@
 import { BoundedCache } from '../../base/cache/bounded-cache.ts'
 import { parseInstant } from '../../evaluation/compile/time/instant.ts'
-import { settingsIn } from '../../evaluation/model/effective-settings.ts'
-import { inEnvironment } from '../../evaluation/model/environment-view.ts'
+import { getEffectiveSettings } from '../../evaluation/model/effective-settings.ts'
+import { viewInEnvironment } from '../../evaluation/model/environment-view.ts'
 import type { Flag, Rollout, Serve } from '../../evaluation/model/model.ts'
 import type { Ruleset } from '../../evaluation/ruleset/ruleset.ts'
 
@@ -71,8 +71,8 @@ function sliceIndex(nowMs: number): number {
 }
 
 function listCourses(flag: Flag, environment: string): Course[] {
-  const { rules = [], fallthrough } = inEnvironment(flag, environment)
-  const { switchSchedule } = settingsIn(flag, environment)
+  const { rules = [], fallthrough } = viewInEnvironment(flag, environment)
+  const { switchSchedule } = getEffectiveSettings(flag, environment)
   const rollouts = [...rules.map((rule) => rule.serve), fallthrough].flatMap(listRollouts)
   return [...rollouts.map(toCourse), toCourse({ schedule: switchSchedule })].filter(
     (course) => course.stepsMs.length > 0,

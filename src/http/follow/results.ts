@@ -75,7 +75,7 @@ class Results implements Content {
 /** The first request for thousands of flags compiles them with pauses. */
 async function resultsFor(request: ClientRequest<Selection>, deps: ClientServices): Promise<Results> {
   const results = new Results(request, deps)
-  const compilation = deps.catalog.ruleset.compileIn(request.scope.namespace, request.scope.environment)
+  const compilation = deps.catalog.ruleset.compileEnvironment(request.scope.namespace, request.scope.environment)
   if (compilation) await yieldEvery(compilation)
   return results
 }

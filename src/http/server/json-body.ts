@@ -8,7 +8,7 @@ import { bodyBytesMax, jsonDepthMax } from '../../base/limits.ts'
 import type { Steps } from '../../base/pauses/steps.ts'
 import { yieldEvery } from '../../base/pauses/yield-every.ts'
 import { decodeText } from '../../base/text/decode-text.ts'
-import { findIllFormed, repaired } from '../../evaluation/model/values/well-formed.ts'
+import { findIllFormed, repairJson } from '../../evaluation/model/values/well-formed.ts'
 import { parseDefinition, parseDigits } from '../../evaluation/model/values/whole-numbers.ts'
 import { addWarning, asciiOf, warnAfterWrites } from '../add-warning.ts'
 import type { SharedQuota } from '../transport/shared-quota.ts'
@@ -119,7 +119,7 @@ export function parseJson(bytes: Buffer, warn?: Warn): unknown {
   }
   let issue = findIllFormed(value, jsonDepthMax)
   if (issue && !warn) {
-    value = repaired(value, jsonDepthMax)
+    value = repairJson(value, jsonDepthMax)
     issue = findIllFormed(value, jsonDepthMax)
   }
   if (issue)

@@ -1,7 +1,7 @@
 import type { FastifySchemaCompiler } from 'fastify'
 import type { z } from 'zod'
 import { FlagsError } from '../../base/errors.ts'
-import { shapeIssues, withKnownNames } from '../../evaluation/model/values/shape-issues.ts'
+import { toShapeIssues, withKnownNames } from '../../evaluation/model/values/shape-issues.ts'
 
 /** Prefixes for the paths of faults, by part of the request. */
 const prefixes: Readonly<Record<string, string>> = {
@@ -28,7 +28,7 @@ export function parsed<S extends z.ZodType>(schema: S, data: unknown, path = '')
 }
 
 function malformed(error: z.ZodError, prefix: string): FlagsError {
-  const faults = shapeIssues(error).map(({ path, message }) => ({ path: below(prefix, path), message }))
+  const faults = toShapeIssues(error).map(({ path, message }) => ({ path: below(prefix, path), message }))
   const [first] = faults
   return new FlagsError('MALFORMED', `${first?.path || 'The body'}: ${first?.message ?? 'has the wrong shape'}.`, {
     faults,

@@ -1,7 +1,7 @@
 import { changesRememberedMax } from '../../base/limits.ts'
 import type { Catalog, CatalogChange } from '../../catalog/ports.ts'
-import { isForPages } from '../../evaluation/model/available-to.ts'
-import { segmentsInUse } from '../../evaluation/model/dependents.ts'
+import { isAvailableToBrowsers } from '../../evaluation/model/available-to.ts'
+import { findSegmentsInUse } from '../../evaluation/model/dependents.ts'
 import type { Ruleset } from '../../evaluation/ruleset/ruleset.ts'
 import type { ChangedVersions, Versions } from '../../evaluation/ruleset/versions.ts'
 import { type HiddenFlags, ServerFlags } from './server-flags.ts'
@@ -59,8 +59,8 @@ export function recentChanges(catalog: ChangingCatalog): RecentChanges {
   function segmentsForPages(namespace: string, changed: Versions): Versions {
     if (changed.size === 0) return changed
     const { ruleset } = catalog
-    const users = { flags: () => ruleset.flags(namespace).filter(isForPages), segments: ruleset.segments }
-    const used = segmentsInUse(users, namespace)
+    const users = { flags: () => ruleset.flags(namespace).filter(isAvailableToBrowsers), segments: ruleset.segments }
+    const used = findSegmentsInUse(users, namespace)
     return new Map([...changed].filter(([key]) => used.has(key)))
   }
 

@@ -1,5 +1,5 @@
 import type { CatalogChange } from '../../catalog/ports.ts'
-import { isForPages } from '../../evaluation/model/available-to.ts'
+import { isAvailableToBrowsers } from '../../evaluation/model/available-to.ts'
 import type { Ruleset } from '../../evaluation/ruleset/ruleset.ts'
 
 /**
@@ -35,7 +35,7 @@ export class ServerFlags {
       const name = `${namespace}|${key}`
       const wasKnown = this.#known.delete(name)
       const flag = this.#ruleset.flag(namespace, key)
-      const isForServers = flag !== undefined && !isForPages(flag)
+      const isForServers = flag !== undefined && !isAvailableToBrowsers(flag)
       if (isForServers) this.#known.add(name)
       if (wasKnown ? isForServers || !flag : isForServers && flag?.createdAt === flag?.updatedAt) hidden.add(key)
       else if (isForServers) isClear = false

@@ -1,8 +1,8 @@
 import type { Scope } from '../../base/scope.ts'
-import { isForPages } from '../../evaluation/model/available-to.ts'
-import { referencesOf } from '../../evaluation/model/dependents.ts'
-import { defaultEnvironment, settingsIn } from '../../evaluation/model/effective-settings.ts'
-import { flagReferences, segmentReferences } from '../../evaluation/model/references.ts'
+import { isAvailableToBrowsers } from '../../evaluation/model/available-to.ts'
+import { collectReferences } from '../../evaluation/model/dependents.ts'
+import { defaultEnvironment, getEffectiveSettings } from '../../evaluation/model/effective-settings.ts'
+import { collectFlagReferences, collectSegmentReferences } from '../../evaluation/model/references.ts'
 import type { Ruleset } from '../../evaluation/ruleset/ruleset.ts'
 
 /** Flags and segments that the hints name. */
@@ -21,7 +21,7 @@ export function invalidFlagHints(ruleset: Ruleset, isSeen: (scope: Scope) => boo
     const issues = new Map<string, string>()
     for (const key of ruleset.invalidFlags(namespace)) {
       // Most errors are the same in all environments.
-      const faults = seen.values().map((environment) => ruleset.faultOf(namespace, environment, key))
+      const faults = seen.values().map((environment) => ruleset.findFault(namespace, environment, key))
       const fault = faults.find(Boolean)
       if (fault) issues.set(`flag "${key}"`, fault)
     }
@@ -45,13 +45,15 @@ function brokenForPages(
   environments: readonly string[],
 ): readonly (readonly [string, string])[] {
   const flags = ruleset.flags(namespace)
-  const serverKeys = new Set(flags.filter((flag) => !isForPages(flag)).map(({ key }) => key))
+  const serverKeys = new Set(flags.filter((flag) => !isAvailableToBrowsers(flag)).map(({ key }) => key))
   if (serverKeys.size === 0) return []
   const isForServers = (key: string) => serverKeys.has(key)
   return flags
-    .filter((flag) => isForPages(flag) && referencesOf(flag).flags.some(isForServers))
+    .filter((flag) => isAvailableToBrowsers(flag) && collectReferences(flag).flags.some(isForServers))
     .flatMap((flag) => {
-      const named = environments.flatMap((name) => [...flagReferences(settingsIn(flag, name).targeting).flags.keys()])
+      const named = environments.flatMap((name) => [
+        ...collectFlagReferences(getEffectiveSettings(flag, name).targeting).flags.keys(),
+      ])
       const hidden = named.find(isForServers)
       return hidden === undefined ? [] : [[flag.key, hidden] as const]
     })
@@ -60,7 +62,9 @@ function brokenForPages(
 /** Returns the segments that refer to a missing one, with its key. */
 function missingSegments(ruleset: Ruleset, namespace: string): readonly (readonly [string, string])[] {
   return ruleset.segments(namespace).flatMap((segment) => {
-    const missing = [...segmentReferences(segment).segments.keys()].find((key) => !ruleset.segment(namespace, key))
+    const missing = [...collectSegmentReferences(segment).segments.keys()].find(
+      (key) => !ruleset.segment(namespace, key),
+    )
     return missing === undefined ? [] : [[segment.key, missing] as const]
   })
 }

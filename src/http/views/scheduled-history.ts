@@ -3,7 +3,7 @@ import { stampToWallMs } from '../../base/register.ts'
 import type { LogEntry } from '../../catalog/audit-log/log-entry.ts'
 import { withScheduled } from '../../catalog/audit-log/scheduled-entries.ts'
 import type { Catalog } from '../../catalog/ports.ts'
-import { type ScheduledInstant, scheduledInstants } from '../../evaluation/compile/time/scheduled-instants.ts'
+import { listScheduledInstants, type ScheduledInstant } from '../../evaluation/compile/time/scheduled-instants.ts'
 import type { Flag, Segment } from '../../evaluation/model/model.ts'
 
 export interface Period {
@@ -49,7 +49,7 @@ function* currentSchedules(
       for (const resource of store === flags ? ruleset.flags(namespace) : ruleset.segments(namespace)) {
         yield
         if (!isAsked(resource)) continue
-        const instants = instantsOf.get(resource) ?? scheduledInstants(resource)
+        const instants = instantsOf.get(resource) ?? listScheduledInstants(resource)
         instantsOf.set(resource, instants)
         const sinceMs = Math.max(fromMs, Date.parse(resource.updatedAt) + 1)
         if (instants.some(({ atMs, registers }) => registers.length > 0 && atMs >= sinceMs && atMs < toMs))

@@ -1,7 +1,7 @@
 import { z } from 'zod'
 import type { Scope } from '../../base/scope.ts'
-import { settingsIn } from '../../evaluation/model/effective-settings.ts'
-import { flagReferences, reachableFrom, segmentReferences } from '../../evaluation/model/references.ts'
+import { getEffectiveSettings } from '../../evaluation/model/effective-settings.ts'
+import { collectFlagReferences, collectSegmentReferences, findReachable } from '../../evaluation/model/references.ts'
 import { hasTag } from '../../evaluation/model/tags.ts'
 import type { Ruleset } from '../../evaluation/ruleset/ruleset.ts'
 
@@ -50,13 +50,13 @@ export function withReferences(
 ): Parts {
   const namedBy = (key: string) => {
     const flag = ruleset.flag(namespace, key)
-    return flag && flagReferences(settingsIn(flag, environment).targeting)
+    return flag && collectFlagReferences(getEffectiveSettings(flag, environment).targeting)
   }
-  const flags = reachableFrom(start.flags, (key) => namedBy(key)?.flags.keys() ?? [])
+  const flags = findReachable(start.flags, (key) => namedBy(key)?.flags.keys() ?? [])
   const named = [...flags].flatMap((key) => [...(namedBy(key)?.segments.keys() ?? [])])
-  const segments = reachableFrom([...named, ...(start.segments ?? [])], (key) => {
+  const segments = findReachable([...named, ...(start.segments ?? [])], (key) => {
     const segment = ruleset.segment(namespace, key)
-    return segment ? segmentReferences(segment).segments.keys() : []
+    return segment ? collectSegmentReferences(segment).segments.keys() : []
   })
   return { flags, segments }
 }

@@ -1,6 +1,6 @@
 import type { Permissions } from '../../catalog/audit-log/permissions.ts'
-import type { InEnvironment } from '../../evaluation/model/environment-view.ts'
-import { inEnvironment } from '../../evaluation/model/environment-view.ts'
+import type { EnvironmentView } from '../../evaluation/model/environment-view.ts'
+import { viewInEnvironment } from '../../evaluation/model/environment-view.ts'
 import type { Flag } from '../../evaluation/model/model.ts'
 
 /** Returns a flag, whole or in one environment, without anything that the caller may not see. */
@@ -8,7 +8,7 @@ export function shownFlag(
   permissions: Permissions,
   flag: Flag,
   environment: string | undefined,
-): Flag | InEnvironment<Flag> {
+): Flag | EnvironmentView<Flag> {
   const visible = permissions.flag(flag)
-  return environment === undefined ? visible : inEnvironment(visible, environment)
+  return environment === undefined ? visible : viewInEnvironment(visible, environment)
 }

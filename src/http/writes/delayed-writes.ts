@@ -5,7 +5,7 @@ import { nodeTime } from '../../base/node-time.ts'
 import { stampToWallMs } from '../../base/register.ts'
 import type { WriteRequest } from '../../catalog/writes/write-options.ts'
 import { isStamp } from '../../crdt/stamp.ts'
-import { stampDigits, stampIn } from '../../evaluation/model/version-order.ts'
+import { extractStamp, stampDigits } from '../../evaluation/model/version-order.ts'
 import { versionIn } from '../server/etag.ts'
 import type { AppDeps } from '../shared-deps.ts'
 import type { App } from '../types.ts'
@@ -32,7 +32,7 @@ export function parseUnseen(request: FastifyRequest): WriteRequest['isUnseen'] {
   const seen = versionIn(request.headers['flags-seen']?.toString(), 'Flags-Seen')
   const startedMs = parseTime(request, 'Flags-Started')
   if (seen === undefined && startedMs === undefined) return undefined
-  if (seen !== undefined && !isStamp(stampIn(seen)))
+  if (seen !== undefined && !isStamp(extractStamp(seen)))
     throw new FlagsError(
       'MALFORMED',
       "Flags-Seen must be a flag's version or a Flags-Latest value. Nothing was changed.",

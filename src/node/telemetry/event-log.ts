@@ -1,7 +1,7 @@
 import type { Logger } from 'pino'
 import type { Catalog } from '../../catalog/ports.ts'
 import type { OutdatedResource } from '../../catalog/visibility/outdated-resources.ts'
-import type { Exceeding } from '../../evaluation/ruleset/exceeded-limits.ts'
+import type { ExceededLimit } from '../../evaluation/ruleset/exceeded-limits.ts'
 import type { MemberEvent, ReplicaEvent } from '../../replica/ports.ts'
 
 /** Logs joined and departed members, and warns of those that fail without leaving. */
@@ -83,7 +83,7 @@ export function logOutdated(logger: Logger, outdated: readonly OutdatedResource[
 }
 
 /** Warns of stored flags and segments that exceed a limit for new ones. */
-export function logExceeding(logger: Logger, exceeding: readonly Exceeding[]): void {
+export function logExceeding(logger: Logger, exceeding: readonly ExceededLimit[]): void {
   if (exceeding.length === 0) return
   const resources = exceeding.slice(0, namesMax).map(({ kind, namespace, key, message }) => {
     return `${kind} ${namespace}/${key} ${message}`

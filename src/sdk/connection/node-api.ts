@@ -1,6 +1,6 @@
 import { type EventFields, EventParser } from '../../base/event-stream.ts'
 import { isHidden } from '../../base/hidden-tab.ts'
-import { digitsOf } from '../../evaluation/model/values/whole-numbers.ts'
+import { replaceNonJson } from '../../evaluation/model/values/whole-numbers.ts'
 import { schemaVersion } from '../../evaluation/ruleset/schema-version.ts'
 import { FlagsClientError, toClientError } from '../errors.ts'
 import { IdleTimeout } from './idle-timeout.ts'
@@ -151,7 +151,7 @@ export class NodeApi {
     const { requestedScope, apiKey, instance, serverless, fetch, clock } = this.#options
     const url = `${node}${path}?${new URLSearchParams({ ...requestedScope, ...query })}`
     const sentAtMs = Date.now()
-    const text = typeof body === 'object' ? JSON.stringify(body, digitsOf) : body
+    const text = typeof body === 'object' ? JSON.stringify(body, replaceNonJson) : body
     const hasBegun = path.startsWith('/stream') ? releaseProcess(url) : undefined
     try {
       const response = await fetchSafely(fetch, url, {

@@ -8,7 +8,7 @@ import type {
 } from '@openfeature/core'
 import type { Evaluation } from '../../evaluation/model/model.ts'
 import { sameJson } from '../../evaluation/model/values/same-json.ts'
-import { digitsOf } from '../../evaluation/model/values/whole-numbers.ts'
+import { replaceNonJson } from '../../evaluation/model/values/whole-numbers.ts'
 import { FlagsClient } from '../client.ts'
 import { FlagsClientError } from '../errors.ts'
 import { FlagReader } from '../flag-reader.ts'
@@ -145,7 +145,7 @@ export class ClientSource {
 function carry(context: EvaluationContext): EvaluationContext | undefined {
   if (!Object.values(context).some((value) => typeof value === 'object' && value !== null)) return context
   try {
-    return JSON.parse(JSON.stringify(context, digitsOf))
+    return JSON.parse(JSON.stringify(context, replaceNonJson))
   } catch {
     return undefined
   }

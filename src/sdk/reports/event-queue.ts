@@ -1,5 +1,5 @@
 import type { EvaluationContext } from '../../evaluation/model/model.ts'
-import { digitsOf } from '../../evaluation/model/values/whole-numbers.ts'
+import { replaceNonJson } from '../../evaluation/model/values/whole-numbers.ts'
 
 /** A user event in the format of `POST /track`. */
 export interface TrackedEvent {
@@ -95,6 +95,6 @@ function jsonOf(value: object): string {
   try {
     return JSON.stringify(value)
   } catch {
-    return JSON.stringify(value, digitsOf)
+    return JSON.stringify(value, replaceNonJson)
   }
 }

@@ -1,4 +1,9 @@
-import { type Libraries, type LibraryName, librariesOf, provideLibraries } from '../../evaluation/compile/libraries.ts'
+import {
+  type Libraries,
+  type LibraryName,
+  listRequiredLibraries,
+  provideLibraries,
+} from '../../evaluation/compile/libraries.ts'
 import type { RulesetDocument } from './ruleset-document.ts'
 
 const loaders: { readonly [Name in LibraryName]: () => Promise<{ readonly library: Libraries[Name] }> } = {
@@ -21,7 +26,7 @@ export function missingLibraries({ flags, segments = [] }: RulesetDocument): Lib
   const needed = new Set<LibraryName>()
   for (const holder of [...flags, ...segments]) {
     try {
-      for (const name of librariesOf(holder)) needed.add(name)
+      for (const name of listRequiredLibraries(holder)) needed.add(name)
     } catch {
       // Compiling the flag fails in the same way and reports the error.
     }

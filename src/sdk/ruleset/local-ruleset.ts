@@ -1,7 +1,7 @@
 import type { CompiledFlag, FlagSource } from '../../evaluation/compile/compiled-flag.ts'
 import { SegmentTests } from '../../evaluation/compile/conditions/segment-tests.ts'
 import { ScheduleQueue } from '../../evaluation/compile/time/schedule-queue.ts'
-import { settingsIn } from '../../evaluation/model/effective-settings.ts'
+import { getEffectiveSettings } from '../../evaluation/model/effective-settings.ts'
 import type { Targeting } from '../../evaluation/model/model.ts'
 import { sameJson } from '../../evaluation/model/values/same-json.ts'
 import { isOlder } from '../../evaluation/model/version-order.ts'
@@ -47,7 +47,7 @@ export class LocalRuleset {
   /** Returns the settings of a flag in the environment of the client. */
   targeting(key: string): Targeting | undefined {
     const flag = this.#flags.get(key)?.definition
-    return flag && settingsIn(flag, this.#environment).targeting
+    return flag && getEffectiveSettings(flag, this.#environment).targeting
   }
 
   /** Serves these variations, by flag key, for every context. Ignores unknown flags and variations. */
@@ -169,5 +169,5 @@ interface SentFlag extends FlagSource {
 }
 
 function sourceOf(definition: VersionedFlag): SentFlag {
-  return { definition, version: definition.version ?? '', brokenIn: () => '', notice: '' }
+  return { definition, version: definition.version ?? '', explainUnusable: () => '', notice: '' }
 }

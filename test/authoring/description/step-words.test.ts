@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { describeStep, locateStep } from '../../../src/authoring/description/step-words.ts'
-import { explanationOf } from '../../../src/evaluation/compile/explain/explanation.ts'
+import { explainEvaluation } from '../../../src/evaluation/compile/explain/explanation.ts'
 import type { EvaluationContext } from '../../../src/evaluation/model/model.ts'
 import { rulesetOf } from '../../evaluation/testbed.ts'
 
@@ -11,7 +11,7 @@ const weights = (on: number) => [
 
 function explained(flag: object, context: EvaluationContext, nowMs = 0): string[] {
   const found = rulesetOf([{ key: 'a', enabled: true, ...flag }]).find('default', 'default', 'a')
-  return explanationOf(found!, context, nowMs).steps.map(
+  return explainEvaluation(found!, context, nowMs).steps.map(
     (step, _, all) => `${locateStep(step, all)}: ${describeStep(step)}`,
   )
 }

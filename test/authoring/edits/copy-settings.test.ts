@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { withSettings } from '../../../src/authoring/edits/copy-settings.ts'
-import { settingsIn } from '../../../src/evaluation/model/effective-settings.ts'
+import { getEffectiveSettings } from '../../../src/evaluation/model/effective-settings.ts'
 import type { Flag } from '../../../src/evaluation/model/model.ts'
 
 const switchSchedule = [{ at: '2030-01-01T00:00:00Z', enabled: true }]
@@ -17,7 +17,7 @@ const flag = {
 } as unknown as Flag
 
 const inForce = (document: Flag, environment: string) => {
-  const { enabled, switchSchedule, targeting } = settingsIn(document, environment)
+  const { enabled, switchSchedule, targeting } = getEffectiveSettings(document, environment)
   return { enabled, switchSchedule, rules: targeting.rules }
 }
 

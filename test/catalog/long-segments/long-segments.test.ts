@@ -8,7 +8,7 @@ import { runAtOnce } from '../../../src/base/pauses/steps.ts'
 import type { LogEntry } from '../../../src/catalog/audit-log/log-entry.ts'
 import { withLongSegments } from '../../../src/catalog/long-segments/long-segments.ts'
 import { hasVersion } from '../../../src/catalog/visibility/known-version.ts'
-import { explanationOf } from '../../../src/evaluation/compile/explain/explanation.ts'
+import { explainEvaluation } from '../../../src/evaluation/compile/explain/explanation.ts'
 import { createTestMesh } from '../testbed.ts'
 
 const ns = 'default'
@@ -311,7 +311,7 @@ test('an explanation shows a long segment like any other', async () => {
   await catalog.flags.create(ns, { key: 'f', enabled: true, rules }, writeAs(actor))
   const placesFor = (targetingKey: string) => {
     const flag = catalog.ruleset.find(ns, 'default', 'f')
-    return explanationOf(flag!, { targetingKey, plan: 'pro' }, 0).steps.map(({ at }) => at)
+    return explainEvaluation(flag!, { targetingKey, plan: 'pro' }, 0).steps.map(({ at }) => at)
   }
   expect(placesFor(users[12_000]!)).toEqual([
     'enabled',

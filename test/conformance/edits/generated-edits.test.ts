@@ -2,7 +2,7 @@
 
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { settingsIn } from '../../../src/evaluation/model/effective-settings.ts'
+import { getEffectiveSettings } from '../../../src/evaluation/model/effective-settings.ts'
 import type { Condition, Targeting } from '../../../src/evaluation/model/model.ts'
 import { sameJson } from '../../../src/evaluation/model/values/same-json.ts'
 import { rulesetOf } from '../../evaluation/testbed.ts'
@@ -121,7 +121,8 @@ function isBeyondFormat(command: Command, vendor: Vendor): boolean {
   return vendor === 'unleash' && typeof share === 'number' && !Number.isInteger(share)
 }
 
-const readTargeting = ({ ruleset }: Migration) => settingsIn(ruleset.flag('default', 'f')!, 'production').targeting
+const readTargeting = ({ ruleset }: Migration) =>
+  getEffectiveSettings(ruleset.flag('default', 'f')!, 'production').targeting
 
 /** An imported strategy takes the lowest buckets of its audience, which skews the share among those who are left. */
 function isSkewed({ rules = [] }: Targeting): boolean {

@@ -2,7 +2,7 @@
 
 import { expect, test } from 'vitest'
 import type { Flag } from '../../../src/evaluation/model/model.ts'
-import { rolloutIn } from '../../../src/evaluation/model/served.ts'
+import { findDefaultRollout } from '../../../src/evaluation/model/served.ts'
 import { createNewTestbed, createTestbed } from '../../http/testbed.ts'
 import { openPage } from './open-page.ts'
 
@@ -10,7 +10,7 @@ async function company(create = createTestbed) {
   const node = await create()
   for (const name of ['staging', 'production']) await node.send('PUT', `/environments/${name}`)
   await node.send('POST', '/flags', { key: 'pay' })
-  const rollout = async () => rolloutIn((await node.send('GET', '/flags/pay')).json as Flag, 'production')
+  const rollout = async () => findDefaultRollout((await node.send('GET', '/flags/pay')).json as Flag, 'production')
   return { node, rollout }
 }
 

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { parseFlag } from '../../../src/evaluation/compile/check/parse.ts'
 import type { CompiledFlag } from '../../../src/evaluation/compile/compiled-flag.ts'
-import { explanationOf } from '../../../src/evaluation/compile/explain/explanation.ts'
+import { explainEvaluation } from '../../../src/evaluation/compile/explain/explanation.ts'
 import { created, rulesetOf } from '../testbed.ts'
 
 const switchSchedule = [
@@ -36,7 +36,7 @@ test('an environment inherits a switch whole, or has its own', () => {
   }
   const ruleset = rulesetOf([{ key: 'f', enabled: false, switchSchedule, environments }])
   const isOn = (environment: string, day: string) =>
-    explanationOf(ruleset.find('default', environment, 'f')!, {}, Date.parse(day)).steps[0]?.outcome
+    explainEvaluation(ruleset.find('default', environment, 'f')!, {}, Date.parse(day)).steps[0]?.outcome
   const days = ['2026-05-31', '2026-06-01', '2026-07-01']
   expect(days.map((day) => isOn('inherits', day))).toEqual([false, true, false])
   expect(days.map((day) => isOn('off', day))).toEqual([false, false, false])

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { evaluationStepsMax } from '../../../src/base/limits.ts'
 import { Decisions } from '../../../src/evaluation/compile/deciding.ts'
-import { explanationOf } from '../../../src/evaluation/compile/explain/explanation.ts'
+import { explainEvaluation } from '../../../src/evaluation/compile/explain/explanation.ts'
 import type { EvaluationContext } from '../../../src/evaluation/model/model.ts'
 import { rulesetOf } from '../testbed.ts'
 
@@ -46,7 +46,7 @@ test('each flag answers for the steps that it lets a list take: together they ge
 test('an explanation leaves nothing behind for the evaluations after it', () => {
   const pro = { attribute: 'plan', op: 'eq', values: ['pro'] }
   const [found] = rulesetOf([flag('a', pro)]).all('default', 'default')
-  expect(explanationOf(found!, { plan: 'pro' }, 0).evaluation.value).toBe(true)
+  expect(explainEvaluation(found!, { plan: 'pro' }, 0).evaluation.value).toBe(true)
   expect(['pro', 'free', 'pro'].map((plan) => found?.evaluate({ plan }, 0).value)).toEqual([true, false, true])
 })
 

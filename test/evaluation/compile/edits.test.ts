@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { environmentsMax } from '../../../src/base/limits.ts'
-import { newIssues } from '../../../src/evaluation/compile/check/edited-flag.ts'
+import { findNewIssues } from '../../../src/evaluation/compile/check/edited-flag.ts'
 import { parseFlag } from '../../../src/evaluation/compile/check/parse.ts'
 
 const flag = {
@@ -43,8 +43,8 @@ test('a flag that exceeds the limit of environments can be edited and reduced, a
 
 test('an edit may bring a value closer to its limit, and not further away', () => {
   const steps = (excess: number) => ({ path: '', message: `takes ${excess + 100} steps, at most 100`, excess })
-  expect(newIssues([steps(20)], () => [steps(30)])).toEqual([])
-  expect(newIssues([steps(30)], () => [steps(30)])).toEqual([])
-  expect(newIssues([steps(31)], () => [steps(30)])).toEqual([steps(31)])
-  expect(newIssues([steps(1)], () => [])).toEqual([steps(1)])
+  expect(findNewIssues([steps(20)], () => [steps(30)])).toEqual([])
+  expect(findNewIssues([steps(30)], () => [steps(30)])).toEqual([])
+  expect(findNewIssues([steps(31)], () => [steps(30)])).toEqual([steps(31)])
+  expect(findNewIssues([steps(1)], () => [])).toEqual([steps(1)])
 })

@@ -2,9 +2,14 @@ import { createHash } from 'node:crypto'
 import { sha256 } from '@noble/hashes/sha2.js'
 import { expect, test } from 'vitest'
 import { parseFlag } from '../../../src/evaluation/compile/check/parse.ts'
-import { newCompilation, permissiveResolver } from '../../../src/evaluation/compile/compilation.ts'
+import { createCompilation, permissiveResolver } from '../../../src/evaluation/compile/compilation.ts'
 import { compileSegment } from '../../../src/evaluation/compile/conditions/segment-tests.ts'
-import { type Libraries, librariesOf, library, provideLibraries } from '../../../src/evaluation/compile/libraries.ts'
+import {
+  type Libraries,
+  listRequiredLibraries,
+  provideLibraries,
+  requireLibrary,
+} from '../../../src/evaluation/compile/libraries.ts'
 import type { Condition, FlagDefinition, Operator, SegmentDefinition } from '../../../src/evaluation/model/model.ts'
 import { createRuleset, type Ruleset } from '../../../src/evaluation/ruleset/ruleset.ts'
 
@@ -40,7 +45,7 @@ test.each<[what: string, holder: Partial<FlagDefinition & SegmentDefinition>, na
   ['another environment', { environments: { production: ruled(compare('matches')) } }, ['re2']],
   ['hidden ids', { idSalt: '' }, ['sha256']],
 ])('%s needs the libraries that it names', (_what, holder, names) => {
-  expect([...librariesOf({ key: 'f', namespace: 'default', ...holder })].sort()).toEqual(names)
+  expect([...listRequiredLibraries({ key: 'f', namespace: 'default', ...holder })].sort()).toEqual(names)
 })
 
 test('what needs a library that was not loaded is an error that names it, until a server brings all', () => {
@@ -48,7 +53,7 @@ test('what needs a library that was not loaded is an error that names it, until 
   const flag = { ...parseFlag('default', { key: 'f', enabled: true }), ...ruled(compare('matches')) }
   const evaluate = (ruleset: Ruleset) => ruleset.draft(flag, 'default').evaluate({}, 0)
   const client = createRuleset()
-  const re2 = library('re2')
+  const re2 = requireLibrary('re2')
   provideLibraries({ re2: undefined } as unknown as Partial<Libraries>)
   const results = [evaluate(client), evaluate(createRuleset())]
   provideLibraries({ re2 })
@@ -69,7 +74,7 @@ test('in a private ruleset ids stand as 96 bits of the SHA-256 of salt and id', 
 
   const included = ['u', 'v'].map(hidden)
   const segment = { key: 's', namespace: 'default', included, excluded: [hidden('v')], idSalt: 'salt' }
-  const holds = compileSegment(segment, newCompilation(permissiveResolver))
+  const holds = compileSegment(segment, createCompilation(permissiveResolver))
   const subjects = ['u', 'v', 'w', hidden('u')]
   expect(subjects.map((targetingKey) => holds({ targetingKey }, 0, undefined))).toEqual([true, false, false, false])
 })

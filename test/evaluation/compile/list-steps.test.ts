@@ -2,7 +2,7 @@ import { beforeEach, expect, test } from 'vitest'
 import { evaluationStepsMax } from '../../../src/base/limits.ts'
 import { provideAllLibraries } from '../../../src/evaluation/compile/all-libraries.ts'
 import { EvaluationError } from '../../../src/evaluation/compile/compilation.ts'
-import { operatorNamed } from '../../../src/evaluation/compile/conditions/operators.ts'
+import { resolveOperator } from '../../../src/evaluation/compile/conditions/operators.ts'
 import { resetItemSteps } from '../../../src/evaluation/compile/deciding.ts'
 import type { Json, Operator } from '../../../src/evaluation/model/model.ts'
 
@@ -30,7 +30,7 @@ test.each<[op: Operator, values: Json[], stepsAnItem: number, caseInsensitive?: 
 ])(
   '%s with the values %j takes %i steps for each item of a list, of which there may not be too many',
   (op, values, steps, fold = false) => {
-    const compare = operatorNamed(op)(values, fold)
+    const compare = resolveOperator(op)(values, fold)
     const items = Array(evaluationStepsMax / steps).fill(null)
     expect(compare(items, 0)).toBe(false)
     // All comparisons of an evaluation share the step count.

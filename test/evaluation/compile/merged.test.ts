@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { parseFlag } from '../../../src/evaluation/compile/check/parse.ts'
-import { bucketOf } from '../../../src/evaluation/compile/conditions/bucketing.ts'
+import { createBucketer } from '../../../src/evaluation/compile/conditions/bucketing.ts'
 import type { Condition, FlagDefinition } from '../../../src/evaluation/model/model.ts'
 import { createRuleset } from '../../../src/evaluation/ruleset/ruleset.ts'
 import { created, createdSegment, rulesetOf, stamp } from '../testbed.ts'
@@ -30,7 +30,7 @@ test('a share of a rollout that serves nothing costs the subjects in it, and tho
   expect(flag.evaluate({}, 0)).toEqual(error)
   for (const targetingKey of ['a', 'b', 'c', 'd', 'e', 'f'])
     expect(flag.evaluate({ targetingKey }, 0)).toEqual(
-      bucketOf('f')(targetingKey) < 5_000 ? { value: true, variation: 'on', reason: 'SPLIT' } : error,
+      createBucketer('f')(targetingKey) < 5_000 ? { value: true, variation: 'on', reason: 'SPLIT' } : error,
     )
 })
 

@@ -6,7 +6,7 @@ import { murmur32 } from '../../../src/base/hashing/hash.ts'
 import { seededRandom } from '../../../src/base/random.ts'
 import { parseFlag } from '../../../src/evaluation/compile/check/parse.ts'
 import type { CompiledFlag } from '../../../src/evaluation/compile/compiled-flag.ts'
-import { explanationOf } from '../../../src/evaluation/compile/explain/explanation.ts'
+import { explainEvaluation } from '../../../src/evaluation/compile/explain/explanation.ts'
 import { inputCount } from '../../support/input-count.ts'
 import { evaluate, rulesetOf } from '../testbed.ts'
 
@@ -66,7 +66,7 @@ test('the first attribute with a value is the subject', () => {
     expect(flag.evaluate({ user: { id: '' }, deviceId: id }, 0).variation).toBe(variation)
   }
   expect(flag.evaluate({ targetingKey: 'u' }, 0)).toMatchObject({ reason: 'DEFAULT', subjectMissing: true })
-  expect(explanationOf(flag, { deviceId: 'd' }, 0).steps).toContainEqual(
+  expect(explainEvaluation(flag, { deviceId: 'd' }, 0).steps).toContainEqual(
     expect.objectContaining({ subject: 'user.id or deviceId', actual: 'd' }),
   )
   const imported = rollout({ on: 10_000 }, { algorithm: 'flagd', bucketBy: ['a', 'b'] })

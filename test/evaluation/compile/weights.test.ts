@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import type { CompiledFlag } from '../../../src/evaluation/compile/compiled-flag.ts'
-import { assignmentOf } from '../../../src/evaluation/compile/serve/split.ts'
-import { weightsInForce } from '../../../src/evaluation/compile/time/schedule.ts'
+import { findAssignment } from '../../../src/evaluation/compile/serve/split.ts'
+import { computeCurrentWeights } from '../../../src/evaluation/compile/time/schedule.ts'
 import { rulesetOf } from '../testbed.ts'
 
 const names = ['a', 'b', 'c'] as const
@@ -20,8 +20,8 @@ test.each([
   ['06-11', [2_000, 4_000, 4_000], [2_000, 4_000, 4_000]],
   ['07-11', [2_000, 4_000, 4_000], [2_000, 4_000, 4_000]],
 ])('on %s the weights %j are in force by steps, and %j on a linear ramp', (day, stepped, moved) => {
-  expect(weightsInForce(ramp, dayMs(day))).toEqual(weigh(...stepped))
-  expect(weightsInForce({ ...ramp, curve: 'linear' }, dayMs(day))).toEqual(weigh(...moved))
+  expect(computeCurrentWeights(ramp, dayMs(day))).toEqual(weigh(...stepped))
+  expect(computeCurrentWeights({ ...ramp, curve: 'linear' }, dayMs(day))).toEqual(weigh(...moved))
 })
 
 const experiment = { control: 'a', events: [{ name: 'buy', kind: 'conversion', better: 'up' }] }
@@ -36,7 +36,7 @@ function flagOf(rollout: object, more: object = {}): CompiledFlag {
 function splitAt(day: string, rollout: object) {
   const flag = flagOf(rollout, { experiment })
   const context = { targetingKey: 'u', org: 'o' }
-  const assignment = assignmentOf(flag.evaluate(context, dayMs(day)), context, dayMs(day))
+  const assignment = findAssignment(flag.evaluate(context, dayMs(day)), context, dayMs(day))
   if (!assignment) return undefined
   const ranges = assignment.weights.ranges.map(({ variation, end, endAfter }) => [variation, end, endAfter])
   return { subject: assignment.subject, ranges, ramp: assignment.weights.ramp }
@@ -79,7 +79,7 @@ test('two rollouts have the same hash function exactly if all subjects have the 
   const bucketingOf = (more: object) => {
     const flag = flagOf({ weights: weigh(10_000), ...more }, { experiment })
     const context = { targetingKey: 'u', org: 'o' }
-    return assignmentOf(flag.evaluate(context, 0), context, 0)?.weights.bucketing
+    return findAssignment(flag.evaluate(context, 0), context, 0)?.weights.bucketing
   }
   const plain = bucketingOf({})
   expect([{ salt: 'f' }, { bucketBy: 'targetingKey' }, { weights: weigh(1, 9_999) }].map(bucketingOf)).toEqual([
@@ -104,7 +104,7 @@ test('only flags with an experiment, a guard or a bandit report the split of the
   const compared = (rollout: object, more?: object) => {
     const flag = flagOf(rollout, more)
     const context = { targetingKey: 'u' }
-    return [flag.recordsExposure, assignmentOf(flag.evaluate(context, 0), context, 0) !== undefined]
+    return [flag.recordsExposure, findAssignment(flag.evaluate(context, 0), context, 0) !== undefined]
   }
   expect(compared({ weights })).toEqual([false, false])
   expect(compared({ weights }, { experiment })).toEqual([true, true])

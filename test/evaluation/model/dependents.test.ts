@@ -1,9 +1,9 @@
 import { expect, test, vi } from 'vitest'
 import {
-  flagDependents,
-  namedFlags,
-  referenceFinder,
-  segmentDependents,
+  createReferenceFinder,
+  findFlagDependents,
+  findSegmentDependents,
+  indexDependents,
 } from '../../../src/evaluation/model/dependents.ts'
 import { rulesetOf } from '../testbed.ts'
 
@@ -22,24 +22,24 @@ const ruleset = () =>
   )
 
 test('every reference to a flag is listed with its path, in any environment', () => {
-  expect(flagDependents(ruleset(), 'default', 'base')).toEqual([
+  expect(findFlagDependents(ruleset(), 'default', 'base')).toEqual([
     { path: 'flags["new.cart"].environments.prod.prerequisites[0].flag', message: 'refers to the flag "base"' },
     { path: 'flags.top.prerequisites[0].flag', message: 'refers to the flag "base"' },
   ])
-  expect(flagDependents(ruleset(), 'default', 'new.cart')).toEqual([
+  expect(findFlagDependents(ruleset(), 'default', 'new.cart')).toEqual([
     { path: 'flags.top.rules[0].if.any[0].flag', message: 'refers to the flag "new.cart"' },
   ])
-  expect(flagDependents(ruleset(), 'default', 'top')).toEqual([])
-  expect(flagDependents(ruleset(), 'default', 'circle')).toEqual([])
-  expect(flagDependents(ruleset(), 'other', 'base')).toEqual([])
+  expect(findFlagDependents(ruleset(), 'default', 'top')).toEqual([])
+  expect(findFlagDependents(ruleset(), 'default', 'circle')).toEqual([])
+  expect(findFlagDependents(ruleset(), 'other', 'base')).toEqual([])
 })
 
 test('every reference to a segment is listed in the same way, flags first', () => {
-  expect(segmentDependents(ruleset(), 'default', 'beta')).toEqual([
+  expect(findSegmentDependents(ruleset(), 'default', 'beta')).toEqual([
     { path: 'flags.base.rules[0].if.any[0].segment', message: 'refers to the segment "beta"' },
     { path: 'segments.staff.if.not.segment', message: 'refers to the segment "beta"' },
   ])
-  expect(segmentDependents(ruleset(), 'default', 'staff')).toEqual([
+  expect(findSegmentDependents(ruleset(), 'default', 'staff')).toEqual([
     {
       path: 'flags["new.cart"].environments.prod.rules[0].if.any[0].segment',
       message: 'refers to the segment "staff"',
@@ -48,7 +48,7 @@ test('every reference to a segment is listed in the same way, flags first', () =
 })
 
 test('each referenced flag is listed with the others that reference it', () => {
-  expect(Object.fromEntries(namedFlags(ruleset(), 'default'))).toEqual({
+  expect(Object.fromEntries(indexDependents(ruleset(), 'default'))).toEqual({
     base: { flags: ['new.cart', 'top'], segments: [] },
     circle: { flags: [], segments: [] },
     'new.cart': { flags: ['top'], segments: [] },
@@ -58,7 +58,7 @@ test('each referenced flag is listed with the others that reference it', () => {
 test('thousands of deletions read the other definitions once', () => {
   const all = ruleset()
   const flags = vi.spyOn(all, 'flags')
-  const isReferenced = referenceFinder(all)
+  const isReferenced = createReferenceFinder(all)
   const flagsFound = ['base', 'new.cart', 'top'].filter((key) => isReferenced('flag', 'default', key))
   const segmentsFound = ['beta', 'staff', 'none'].filter((key) => isReferenced('segment', 'default', key))
   expect([flagsFound, segmentsFound]).toEqual([

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { loseVariation, rulesForExisting } from '../../../src/evaluation/model/existing-users.ts'
+import { addExistingUsersRules, takesVariationAway } from '../../../src/evaluation/model/existing-users.ts'
 
 const weights = (a: number, b: number) => [
   { variation: 'a', weight: a },
@@ -20,12 +20,12 @@ test.each([
   ['a larger share in an experiment', former(1_000, 0, true), weights(5_000, 0), true],
   ['the same shares', former(1_000, 1_000, true), weights(1_000, 1_000), false],
 ])('users lose their variation by %s: case %#', (_name, before, after, expected) => {
-  expect(loseVariation(before, after)).toBe(expected)
+  expect(takesVariationAway(before, after)).toBe(expected)
 })
 
 test('a release keeps stored variations except the off variation, and an experiment keeps all', () => {
   const kept = (isCompared: boolean) => {
-    const rules = rulesForExisting(former(2_000, 0, isCompared), 'assigned', '')
+    const rules = addExistingUsersRules(former(2_000, 0, isCompared), 'assigned', '')
     return rules.map(({ id }) => id)
   }
   expect([kept(false), kept(true)]).toEqual([['keep-a'], ['keep-a', 'keep-off']])

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { pickVariationStyle } from '../../../src/dashboard/flags/look.ts'
 import type { FlagDefinition } from '../../../src/evaluation/model/model.ts'
-import { rolledOut, servedIn } from '../../../src/evaluation/model/served.ts'
+import { findRolloutShare, resolveDefaultResult } from '../../../src/evaluation/model/served.ts'
 import { createRuleset } from '../../../src/evaluation/ruleset/ruleset.ts'
 
 const weights = (on: number) => [
@@ -37,7 +37,7 @@ test('the share that a list shows is the one that the evaluation serves, also in
   const compiled = createRuleset().draft({ ...flag, ...flag.environments?.production }, 'default')
   for (const day of ['2025-12-31', '2026-01-01', '2026-01-04', '2026-01-11', '2026-02-01']) {
     const nowMs = Date.parse(day)
-    const shown = rolledOut(flag, servedIn(flag, 'production', nowMs)) as number
+    const shown = findRolloutShare(flag, resolveDefaultResult(flag, 'production', nowMs)) as number
     const subjects = Array.from({ length: 5_000 }, (_, index) => ({ targetingKey: `user-${index}` }))
     const on = subjects.filter((context) => compiled.evaluate(context, nowMs).variation === 'on').length
     // Five standard deviations for 5,000 subjects.
@@ -53,15 +53,18 @@ test.each([undefined, 'off'])(
     const compiled = createRuleset().draft(part, 'default')
     const subjects = Array.from({ length: 5_000 }, (_, index) => ({ targetingKey: `user-${index}` }))
     const on = subjects.filter((context) => compiled.evaluate(context, 0).variation === 'on').length
-    const shown = rolledOut(part, servedIn(part, 'default', 0)) as number
+    const shown = findRolloutShare(part, resolveDefaultResult(part, 'default', 0)) as number
     expect(shown).toBe(500)
     expect(Math.abs(on / 5_000 - shown / 10_000)).toBeLessThan(5 * Math.sqrt(0.05 / 5_000))
   },
 )
 
 test('an environment has its own switch, and what it does not decide from the top', () => {
-  expect(servedIn(flag, 'staging', 0)).toEqual({ enabled: false, weights: [{ variation: 'on', weight: 10_000 }] })
-  expect(rolledOut(flag, servedIn(flag, 'default', 0))).toBe(10_000)
+  expect(resolveDefaultResult(flag, 'staging', 0)).toEqual({
+    enabled: false,
+    weights: [{ variation: 'on', weight: 10_000 }],
+  })
+  expect(findRolloutShare(flag, resolveDefaultResult(flag, 'default', 0))).toBe(10_000)
 })
 
 test('each variation has a look of its own, the grey ring is off, and from the ninth on there is none', () => {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { type Exceeding, findExceeding } from '../../../src/evaluation/ruleset/exceeded-limits.ts'
+import { type ExceededLimit, findExceededLimits } from '../../../src/evaluation/ruleset/exceeded-limits.ts'
 import { rulesetOf } from '../testbed.ts'
 
 test('flags and segments that exceed a limit for new ones are found, and no others', () => {
@@ -12,8 +12,8 @@ test('flags and segments that exceed a limit for new ones are found, and no othe
       { key: 'large', if: condition(1_200) },
     ],
   )
-  const found: Exceeding[] = []
-  for (const _ of findExceeding(ruleset, found));
+  const found: ExceededLimit[] = []
+  for (const _ of findExceededLimits(ruleset, found));
   expect(found.map(({ kind, key }) => `${kind} ${key}`)).toEqual(['flag heavy', 'flag heavy-in-qa', 'segment large'])
   expect(found[0]?.message).toContain('can take')
 })

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest'
 import { type RegisterChange, stampToWallMs } from '../../../src/base/register.ts'
 import { makeStamp } from '../../../src/crdt/stamp.ts'
 import type { FlagDefinition } from '../../../src/evaluation/model/model.ts'
-import { changedRegisters, flagRegisterKeys, splitFlag } from '../../../src/evaluation/ruleset/registers.ts'
+import { diffFlagRegisters, flagRegisterKeys, splitFlag } from '../../../src/evaluation/ruleset/registers.ts'
 import { createRuleset, type RegisterValue } from '../../../src/evaluation/ruleset/ruleset.ts'
 import { inputCount } from '../../support/input-count.ts'
 
@@ -58,7 +58,7 @@ function createNodes(count: number) {
         const before = ruleset.flag('default', 'f')
         const { birth, ended, ...had } = ruleset.generation('flag', 'default', 'f')
         const life = { birth, ended, ...(!isEarlier && had) }
-        if (before) write(changedRegisters(before, { ...before, ...next }, life), afterMs)
+        if (before) write(diffFlagRegisters(before, { ...before, ...next }, life), afterMs)
       },
       remove() {
         const before = ruleset.flag('default', 'f')

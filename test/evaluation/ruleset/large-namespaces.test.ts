@@ -17,8 +17,8 @@ test('the search for errors compiles no environment', () => {
   expect([...ruleset.findInvalid()]).toHaveLength(401)
   expect(ruleset.size().faults).toBe(0)
   for (const environment of Object.keys(environments)) {
-    expect([...(ruleset.compileIn(ns, environment) ?? [])]).toHaveLength(401)
-    expect(ruleset.compileIn(ns, environment)).toBeUndefined()
+    expect([...(ruleset.compileEnvironment(ns, environment) ?? [])]).toHaveLength(401)
+    expect(ruleset.compileEnvironment(ns, environment)).toBeUndefined()
   }
 })
 
@@ -64,7 +64,7 @@ test('an event compiles only the flags that can have an experiment', async () =>
   await send('POST', '/import', { flags })
   const events = [{ event: 'order', context: { targetingKey: 'ann' } }]
   expect((await send('POST', '/track?environment=qa', { events })).json).toMatchObject({ unknownEvent: 1 })
-  expect(catalog.ruleset.compileIn(ns, 'qa')).toBeDefined()
+  expect(catalog.ruleset.compileEnvironment(ns, 'qa')).toBeDefined()
 })
 
 test('clients of OFREP download all flags again only after a change of their environment', async () => {

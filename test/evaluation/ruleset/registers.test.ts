@@ -3,8 +3,8 @@ import type { RegisterChange } from '../../../src/base/register.ts'
 import { parseFlag, parseSegment } from '../../../src/evaluation/compile/check/parse.ts'
 import type { FlagDefinition } from '../../../src/evaluation/model/model.ts'
 import {
-  changedRegisters,
-  changedSegmentRegisters,
+  diffFlagRegisters,
+  diffSegmentRegisters,
   flagRegisterKeys,
   type Generation,
   splitFlag,
@@ -42,7 +42,7 @@ test('a flag is a register for its definition, and a switch and a targeting for 
 test('an edit writes only the registers that differ, and deletes those of removed environments', () => {
   const before = flagOf({ environments: { qa: { enabled: false } } })
   const changed = (after: FlagDefinition) =>
-    changedRegisters(before, after, newborn).map(({ key, value }) => [key, value !== null])
+    diffFlagRegisters(before, after, newborn).map(({ key, value }) => [key, value !== null])
   expect(changed(before)).toEqual([])
   expect(changed({ ...before, enabled: false })).toEqual([['flag|default|f|switch|default', true]])
   expect(changed({ ...before, description: 'd' })).toEqual([['flag|default|f|definition', true]])
@@ -62,7 +62,7 @@ test('a flag is what its registers say, with the newest stamp as its version', (
   const ruleset = rulesetFrom(created(before, stamp(1)))
   const life = ruleset.generation('flag', 'default', 'f')
   expect(life).toMatchObject({ birth: stamp(1), ended: '' })
-  const writes = changedRegisters(before, { ...before, enabled: false }, { ...life, by: 'bob' })
+  const writes = diffFlagRegisters(before, { ...before, enabled: false }, { ...life, by: 'bob' })
   const change = ruleset.apply(stamped(writes, stamp(2)))
   expect([...(change.namespaces.get('default')?.flags ?? [])]).toEqual([['f', stamp(2)]])
   expect(ruleset.flag('default', 'f')).toEqual({
@@ -218,7 +218,7 @@ test('segments are registers of their own', () => {
   expect(ruleset.segments('default')).toEqual([ruleset.segment('default', 's')])
   const life = ruleset.generation('segment', 'default', 's')
   expect(life.birth).toBe(stamp(1))
-  ruleset.apply(stamped(changedSegmentRegisters(segment, { ...segment, included: ['b'] }, life), stamp(2)))
+  ruleset.apply(stamped(diffSegmentRegisters(segment, { ...segment, included: ['b'] }, life), stamp(2)))
   expect(ruleset.segment('default', 's')).toMatchObject({
     included: ['b'],
     version: stamp(2),

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import type { RegisterChange } from '../../../src/base/register.ts'
 import { parseFlag } from '../../../src/evaluation/compile/check/parse.ts'
-import { explanationOf } from '../../../src/evaluation/compile/explain/explanation.ts'
+import { explainEvaluation } from '../../../src/evaluation/compile/explain/explanation.ts'
 import { type Generation, splitFlag } from '../../../src/evaluation/ruleset/registers.ts'
 import type { RegisterValue } from '../../../src/evaluation/ruleset/ruleset.ts'
 import { schemaVersion } from '../../../src/evaluation/ruleset/schema-version.ts'
@@ -126,7 +126,7 @@ test.each(garbage)('a register with %s costs its own flag and no other', (_name,
     ruleset.apply([register(`flag|default|f|${part}`, content)])
     const broken = ruleset.find('default', 'default', 'f')
     expect(broken?.evaluate({}, 0)).toMatchObject({ value: undefined, reason: 'ERROR', errorCode: 'PARSE_ERROR' })
-    expect(explanationOf(broken!, {}, 0).evaluation).toEqual(broken?.evaluate({}, 0))
+    expect(explainEvaluation(broken!, {}, 0).evaluation).toEqual(broken?.evaluate({}, 0))
     expect(broken?.fault).toContain(`the ${name} ${why}`)
     expect(ruleset.find('default', 'default', 'other')?.evaluate({}, 0).value).toBe(true)
     expect(ruleset.size()).toEqual({ flags: 2, segments: 0, faults: 1 })

@@ -2,9 +2,9 @@ import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import type { CatalogCore } from '../../../src/catalog/catalog.ts'
 import type { ResourceChange } from '../../../src/catalog/model/resource-change.ts'
-import { pickTargeting, settingsIn } from '../../../src/evaluation/model/effective-settings.ts'
+import { getEffectiveSettings, pickTargeting } from '../../../src/evaluation/model/effective-settings.ts'
 import type { Flag, FlagDefinition, SegmentDefinition } from '../../../src/evaluation/model/model.ts'
-import { flagReferences } from '../../../src/evaluation/model/references.ts'
+import { collectFlagReferences } from '../../../src/evaluation/model/references.ts'
 import { ApprovalRequired } from '../../../src/features/approvals/write-check.ts'
 import { createMemoryCatalog } from '../../support/in-memory/catalog.ts'
 import { inputCount } from '../../support/input-count.ts'
@@ -45,8 +45,8 @@ interface InForce {
 
 function inForce(catalog: CatalogCore, flag: FlagDefinition | undefined): InForce | undefined {
   if (!flag) return undefined
-  const { enabled, targeting } = settingsIn(flag, production)
-  const named = flagReferences(targeting).segments.has('s')
+  const { enabled, targeting } = getEffectiveSettings(flag, production)
+  const named = collectFlagReferences(targeting).segments.has('s')
   const included = named ? (catalog.segments.get(ns, 's')?.included ?? []) : undefined
   return enabled ? { variations: flag.variations, targeting: pickTargeting(targeting), included } : undefined
 }
@@ -55,7 +55,7 @@ function inForce(catalog: CatalogCore, flag: FlagDefinition | undefined): InForc
 function shownBefore(changes: readonly ResourceChange[], after: InForce): object {
   const flag = changes.find(({ kind }) => kind === 'flag')?.before as FlagDefinition
   const segment = changes.find(({ kind }) => kind === 'segment')?.before as SegmentDefinition | undefined
-  const targeting = Object.entries(pickTargeting(settingsIn(flag, production).targeting))
+  const targeting = Object.entries(pickTargeting(getEffectiveSettings(flag, production).targeting))
   return {
     variations: flag.variations,
     targeting: Object.fromEntries(targeting.filter(([, value]) => value !== null)),

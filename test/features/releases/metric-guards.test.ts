@@ -6,7 +6,7 @@ import { listMetricGuards } from '../../../src/authoring/releases/metric-guards.
 import { metricPreviewsMax, watchedMetricsMax } from '../../../src/base/limits.ts'
 import { readConfig } from '../../../src/config/config.ts'
 import type { Flag } from '../../../src/evaluation/model/model.ts'
-import { rolloutIn } from '../../../src/evaluation/model/served.ts'
+import { findDefaultRollout } from '../../../src/evaluation/model/served.ts'
 import { queryPrometheus } from '../../../src/features/releases/query-prometheus.ts'
 import { createMeshToAsk } from '../../cli/mesh-to-ask.ts'
 import { temporaryFolder } from '../../cli/temporary-folder.ts'
@@ -56,7 +56,7 @@ async function company({ hasPrometheus = true } = {}) {
     send,
     file,
     live: (line: string) => run(`${line} -e production`),
-    guards: () => listMetricGuards(rolloutIn(flag(), 'production')),
+    guards: () => listMetricGuards(findDefaultRollout(flag(), 'production')),
     signIn: (name: string) => Object.assign(env, { FLAGS_API_KEY: sessionsOf(catalog)(name) }),
     apply(...flags: readonly object[]) {
       writeFileSync(file, JSON.stringify({ flags }))

@@ -1,7 +1,7 @@
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { runCli } from '../../../src/cli/cli.ts'
 import type { Flag } from '../../../src/evaluation/model/model.ts'
-import { rolloutIn } from '../../../src/evaluation/model/served.ts'
+import { findDefaultRollout } from '../../../src/evaluation/model/served.ts'
 import { createMeshToAsk, createNodeToAsk } from '../../cli/mesh-to-ask.ts'
 import { recordingTerminal } from '../../cli/recording-terminal.ts'
 import { adminKey } from '../../http/access-keys.ts'
@@ -13,7 +13,7 @@ async function company() {
   for (const name of ['staging', 'production']) await node.as(adminKey, 'PUT', `/environments/${name}`)
   await node.as(adminKey, 'POST', '/flags', { key: 'pay' })
   const live = (line: string) => node.run(...line.split(' '), '-e', 'production')
-  const rollout = async (key = 'pay') => rolloutIn((await node.flag(key)) as unknown as Flag, 'production')
+  const rollout = async (key = 'pay') => findDefaultRollout((await node.flag(key)) as unknown as Flag, 'production')
   /** The first percentage of each step. */
   const steps = async (key?: string) => {
     const { weights = [], schedule = [] } = (await rollout(key)) ?? {}

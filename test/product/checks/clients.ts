@@ -1,4 +1,4 @@
-import { settingsIn } from '../../../src/evaluation/model/effective-settings.ts'
+import { getEffectiveSettings } from '../../../src/evaluation/model/effective-settings.ts'
 import { FlagsClient } from '../../../src/sdk/index.ts'
 import { RemoteFlagsClient } from '../../../src/sdk/remote.ts'
 import { contexts } from '../../support/generators/names.ts'
@@ -67,7 +67,7 @@ async function* rememberingClient(subject: Subject): AsyncIterable<string> {
   const assignments = { getItem: (name: string) => stored.get(name) ?? null, setItem: stored.set.bind(stored) }
   const client = await FlagsClient.connect({ ...optionsOf(subject, 'service'), assignments })
   const flags = subject.flags.filter(({ flag, environment }) => {
-    const { rules = [], prerequisites = [] } = settingsIn(flag, environment).targeting
+    const { rules = [], prerequisites = [] } = getEffectiveSettings(flag, environment).targeting
     return prerequisites.length === 0 && rules.every(({ serve }) => 'variation' in serve)
   })
   try {

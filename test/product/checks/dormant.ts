@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from 'node:util'
 import { completeSettings } from '../../../src/authoring/edits/copy-settings.ts'
 import { hasSameMembers } from '../../../src/catalog/overrides/has-same-members.ts'
 import { declaredEnvironments } from '../../../src/catalog/writes/declared-environments.ts'
-import { renamedTo } from '../../../src/evaluation/model/former-key.ts'
+import { findRenameTarget } from '../../../src/evaluation/model/former-key.ts'
 import type { FlagDefinition } from '../../../src/evaluation/model/model.ts'
 import { isRequest } from '../../support/generators/steps.ts'
 import type { Transition } from '../transition.ts'
@@ -21,7 +21,7 @@ export function* checkDormantSettings({ world, step, before, after }: Transition
   for (const [place, { flag, environment, segments }] of before.served) {
     const next = after.served.get(place)?.flag
     const mayInherit = named.includes('default') && !declared.includes(environment)
-    if (!next || renamedTo(flag) || named.includes(environment) || mayInherit) continue
+    if (!next || findRenameTarget(flag) || named.includes(environment) || mayInherit) continue
     const [earlier, later] = [flag, next].map((one) => completeSettings(one, environment))
     if (!isDeepStrictEqual(earlier, later))
       yield `changed dormant settings: ${place} ${JSON.stringify([earlier, later])}`

@@ -1,7 +1,7 @@
-import { defaultEnvironment, settingsIn } from '../../../src/evaluation/model/effective-settings.ts'
+import { defaultEnvironment, getEffectiveSettings } from '../../../src/evaluation/model/effective-settings.ts'
 import type { EnvironmentSettings } from '../../../src/evaluation/model/model.ts'
 import { toOverrideKey } from '../../../src/evaluation/model/override-keys.ts'
-import { flagReferences } from '../../../src/evaluation/model/references.ts'
+import { collectFlagReferences } from '../../../src/evaluation/model/references.ts'
 import type { Effect } from '../../support/generators/steps.ts'
 import { type Difference, isOff, placeOf, type Served, type State, writtenBetween } from '../state.ts'
 import type { Transition } from '../transition.ts'
@@ -46,7 +46,7 @@ function dependsOn(served: Served | undefined, effect: Effect, state: State): bo
   if (!served) return false
   const { flag, environment } = served
   if (effect.flags?.includes(flag.key) && isReached(served, effect)) return true
-  const { flags, segments } = flagReferences(settingsIn(flag, environment).targeting)
+  const { flags, segments } = collectFlagReferences(getEffectiveSettings(flag, environment).targeting)
   return (
     (effect.segments ?? []).some((key) => segments.has(key) || segments.has(toOverrideKey(key, environment))) ||
     [...flags.keys()].some((key) => dependsOn(state.served.get(placeOf({ ...served, key })), effect, state))

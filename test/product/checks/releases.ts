@@ -1,5 +1,5 @@
 import { findRelease, splitSchedule, sumPercentage } from '../../../src/authoring/releases/plan.ts'
-import { rolloutIn, servedIn } from '../../../src/evaluation/model/served.ts'
+import { findDefaultRollout, resolveDefaultResult } from '../../../src/evaluation/model/served.ts'
 import { describeStep } from '../../support/generators/steps.ts'
 import type { State } from '../state.ts'
 import type { Transition } from '../transition.ts'
@@ -10,9 +10,9 @@ const reached = new WeakMap<World, Map<string, number>>()
 
 function* listReleases({ served, atMs }: State) {
   for (const [place, { flag, environment }] of served) {
-    const rollout = rolloutIn(flag, environment)
+    const rollout = findDefaultRollout(flag, environment)
     const release = findRelease(rollout)
-    const { enabled, weights } = servedIn(flag, environment, atMs)
+    const { enabled, weights } = resolveDefaultResult(flag, environment, atMs)
     if (!rollout || !release || !enabled) continue
     const id = JSON.stringify([flag.namespace, release.percentages, release.dates])
     const hasPlannedSteps = rollout.waitingSteps !== undefined || splitSchedule(rollout, release).own.length > 0

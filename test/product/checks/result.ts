@@ -1,7 +1,7 @@
 import { sumPercentage } from '../../../src/authoring/releases/plan.ts'
-import { defaultEnvironment, settingsIn } from '../../../src/evaluation/model/effective-settings.ts'
+import { defaultEnvironment, getEffectiveSettings } from '../../../src/evaluation/model/effective-settings.ts'
 import type { EnvironmentSettings, Flag, FlagDefinition } from '../../../src/evaluation/model/model.ts'
-import { servedIn, weightsOf } from '../../../src/evaluation/model/served.ts'
+import { resolveDefaultResult, resolveWeights } from '../../../src/evaluation/model/served.ts'
 import type { Effect } from '../../support/generators/steps.ts'
 import type { Transition } from '../transition.ts'
 
@@ -33,17 +33,17 @@ export function* checkResult({ world, step: { effect }, outcome }: Transition): 
     for (const [name, { enabled, switchSchedule }] of all) {
       const stored = find(definition.key)
       if (enabled === undefined || switchSchedule || (enabled && said.includes('stays off'))) continue
-      if (!stored || servedIn(stored, name, Date.now()).enabled !== enabled)
+      if (!stored || resolveDefaultResult(stored, name, Date.now()).enabled !== enabled)
         yield `ignores the switch of a file: ${definition.key} in ${name}`
     }
   }
 }
 
 function resultIn(flag: Flag, environment: string, { users, targetedUser = users?.[0] ?? '' }: Effect) {
-  const { fallthrough, overrides } = settingsIn(flag, environment).targeting
+  const { fallthrough, overrides } = getEffectiveSettings(flag, environment).targeting
   return {
-    isOn: servedIn(flag, environment, Date.now()).enabled,
-    percentage: sumPercentage(weightsOf(fallthrough, Date.now()), 'on'),
+    isOn: resolveDefaultResult(flag, environment, Date.now()).enabled,
+    percentage: sumPercentage(resolveWeights(fallthrough, Date.now()), 'on'),
     target: overrides?.targetingKey?.[targetedUser] ?? null,
   }
 }

@@ -1,6 +1,6 @@
-import { renamedTo } from '../../../src/evaluation/model/former-key.ts'
+import { findRenameTarget } from '../../../src/evaluation/model/former-key.ts'
 import type { Flag } from '../../../src/evaluation/model/model.ts'
-import { rolloutIn, runningIn, servedIn } from '../../../src/evaluation/model/served.ts'
+import { findDefaultRollout, listRunningRollouts, resolveDefaultResult } from '../../../src/evaluation/model/served.ts'
 import { placeOf, type State, writtenBetween } from '../state.ts'
 import type { Transition } from '../transition.ts'
 import type { World } from '../world.ts'
@@ -10,7 +10,7 @@ export function* checkGuardsStay({ world, outcome, before, after }: Transition):
   const said = outcome.out + outcome.err
   const { currentKey, ruleset } = world.bed.catalog
   for (const [place, { flag, namespace, environment, key }] of before.served) {
-    const [running] = runningIn([flag], environment, before.atMs)
+    const [running] = listRunningRollouts([flag], environment, before.atMs)
     const next = ruleset.flag(namespace, currentKey(namespace, key))
     if (running?.rollout.guards && next && runsUnguarded(next, environment, after.atMs) && !said.includes('its guards'))
       yield `removes a guard without a warning: ${place}`
@@ -18,7 +18,7 @@ export function* checkGuardsStay({ world, outcome, before, after }: Transition):
 }
 
 function runsUnguarded(flag: Flag, environment: string, atMs: number): boolean {
-  return servedIn(flag, environment, atMs).enabled && !rolloutIn(flag, environment)?.guards
+  return resolveDefaultResult(flag, environment, atMs).enabled && !findDefaultRollout(flag, environment)?.guards
 }
 
 /** Checks that an alert reaches its flag while that exists under any key. */
@@ -29,7 +29,9 @@ export async function* checkAlertsStay({ world, before }: Transition): AsyncIter
   const { ruleset } = world.bed.catalog
   for (const { alert, namespaces: [namespace = 'default'] = [] } of keys) {
     if (!alert || ruleset.flag(namespace, alert.flag)) continue
-    const key = renamedTo(before.served.get(placeOf({ namespace, environment: 'default', key: alert.flag }))?.flag)
+    const key = findRenameTarget(
+      before.served.get(placeOf({ namespace, environment: 'default', key: alert.flag }))?.flag,
+    )
     if (key !== undefined && ruleset.flag(namespace, key)) yield `disables an alert: ${alert.flag}`
   }
 }

@@ -1,6 +1,6 @@
 import { sumPercentage } from '../../../src/authoring/releases/plan.ts'
 import type { Rollout } from '../../../src/evaluation/model/model.ts'
-import { weightsOf } from '../../../src/evaluation/model/served.ts'
+import { resolveWeights } from '../../../src/evaluation/model/served.ts'
 import { ask, meshOf } from './api.ts'
 import { makeDirectory, type NodeProcess, startNode } from './node-process.ts'
 
@@ -15,7 +15,7 @@ export function shiftClock(hours: number) {
 /** Returns the share of users who will have a flag, some hours from now. */
 export async function readPercentages(node: NodeProcess, key: string, hours: readonly number[]) {
   const fallthrough = (await ask(node, 'GET', `/flags/${key}`))?.body.fallthrough as { rollout: Rollout }
-  return hours.map((hour) => sumPercentage(weightsOf(fallthrough, Date.now() + hour * hourMs), 'on'))
+  return hours.map((hour) => sumPercentage(resolveWeights(fallthrough, Date.now() + hour * hourMs), 'on'))
 }
 
 /** Releases a flag to 5%, and to everyone after `ms`. The command's shortest step is a minute. */

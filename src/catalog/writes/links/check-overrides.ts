@@ -2,7 +2,7 @@ import { abbreviateList } from '../../../base/text/list-text.ts'
 import type { SegmentDefinition } from '../../../evaluation/model/model.ts'
 import { parseOverrideKey } from '../../../evaluation/model/override-keys.ts'
 import { partMark } from '../../../evaluation/model/part-keys.ts'
-import { segmentReferences } from '../../../evaluation/model/references.ts'
+import { collectSegmentReferences } from '../../../evaluation/model/references.ts'
 import type { ResourceChange } from '../../model/resource-change.ts'
 import type { Finding, PendingWrite } from '../pending-write.ts'
 import { OverrideIndex } from './override-index.ts'
@@ -38,7 +38,7 @@ export function* checkOverrides({
 
 /** A shared segment can only include shared ones, so it needs an override wherever one of those has one. */
 function findBypass(index: OverrideIndex, change: ResourceChange, outer: SegmentDefinition): Finding | undefined {
-  for (const inner of segmentReferences(outer).segments.keys()) {
+  for (const inner of collectSegmentReferences(outer).segments.keys()) {
     const name = index.listEnvironments(inner).find((one) => !index.listEnvironments(outer.key).includes(one))
     if (name === undefined) continue
     const advice = change.after

@@ -1,10 +1,14 @@
 import { repointCondition, repointRules } from '../../../authoring/edits/repoint-segments.ts'
 import { withEnvironmentSettings } from '../../../authoring/edits/with-settings.ts'
 import type { Steps } from '../../../base/pauses/steps.ts'
-import { defaultEnvironment, listFlagEnvironments, settingsIn } from '../../../evaluation/model/effective-settings.ts'
+import {
+  defaultEnvironment,
+  getEffectiveSettings,
+  listFlagEnvironments,
+} from '../../../evaluation/model/effective-settings.ts'
 import type { Flag, FlagDefinition, Segment, SegmentDefinition } from '../../../evaluation/model/model.ts'
 import { parseOverrideKey, toOverrideKey, toSharedKey } from '../../../evaluation/model/override-keys.ts'
-import { flagReferences } from '../../../evaluation/model/references.ts'
+import { collectFlagReferences } from '../../../evaluation/model/references.ts'
 import { sameJson } from '../../../evaluation/model/values/same-json.ts'
 import { type ResourceChange, withoutProvenance } from '../../model/resource-change.ts'
 import { type Definitions, resourceId, untouched } from '../pending-write.ts'
@@ -73,19 +77,19 @@ export class SegmentLinker {
 
   #linkFlag(after: FlagDefinition, before: FlagDefinition | null): FlagDefinition {
     const keys = [after, ...Object.values(after.environments ?? {})].flatMap((own) => [
-      ...flagReferences(own).segments.keys(),
+      ...collectFlagReferences(own).segments.keys(),
     ])
     if (keys.length === 0) return after
     const index = this.#getIndex(after.namespace)
     const overriding = keys.flatMap((key) => index.listEnvironments(toSharedKey(key)))
     let flag = after
     for (const name of new Set([...listFlagEnvironments(after), ...overriding])) {
-      const { rules = [] } = settingsIn(flag, name).targeting
+      const { rules = [] } = getEffectiveSettings(flag, name).targeting
       const linked = repointRules(rules, (key) => this.#resolve(after.namespace, key, name))
       if (sameJson(linked, rules)) continue
       const isChanging = index.changing.has(name)
       // An older node can leave a wrong link behind. Repairing it in passing could make a switch-off need approval.
-      if (before && !isChanging && sameJson(rules, settingsIn(before, name).targeting.rules)) continue
+      if (before && !isChanging && sameJson(rules, getEffectiveSettings(before, name).targeting.rules)) continue
       const inheritsAgain = isChanging && sameJson(linked, flag.rules)
       flag = withEnvironmentSettings(flag, name, { rules: inheritsAgain ? undefined : linked })
     }

@@ -1,9 +1,9 @@
 import { findRelease, isSameStep, splitSchedule, sumPercentage } from '../../../authoring/releases/plan.ts'
 import { stampToWallMs } from '../../../base/register.ts'
 import { isOnAt } from '../../../evaluation/compile/time/schedule.ts'
-import { listFlagEnvironments, settingsIn } from '../../../evaluation/model/effective-settings.ts'
+import { getEffectiveSettings, listFlagEnvironments } from '../../../evaluation/model/effective-settings.ts'
 import type { FlagDefinition, Release, Rollout } from '../../../evaluation/model/model.ts'
-import { rolloutIn, weightsOf } from '../../../evaluation/model/served.ts'
+import { findDefaultRollout, resolveWeights } from '../../../evaluation/model/served.ts'
 import { sameJson } from '../../../evaluation/model/values/same-json.ts'
 import type { PendingWrite } from '../pending-write.ts'
 import { findIntent } from '../stops/intent.ts'
@@ -25,13 +25,13 @@ export function findServedUntil(
   )
   const [first, last] = [steps[0], steps.at(-1)]
   if (!first || !last) return nowMs
-  const isStored = before && sameJson(rolloutIn(before, environment)?.release, rollout.release)
+  const isStored = before && sameJson(findDefaultRollout(before, environment)?.release, rollout.release)
   if (release.suspendedAt && isStored) return nowMs
 
   /** Returns the last time up to `atMs` at which a version of the flag served these steps. */
   const findEnd = (flag: FlagDefinition | null | undefined, atMs: number, name = environment) => {
-    if (!flag || !rolloutIn(flag, name)?.schedule?.some((step) => isSameStep(step, last))) return undefined
-    const settings = settingsIn(flag, name)
+    if (!flag || !findDefaultRollout(flag, name)?.schedule?.some((step) => isSameStep(step, last))) return undefined
+    const settings = getEffectiveSettings(flag, name)
     if (isOnAt(settings, atMs)) return atMs
     return settings.switchSchedule
       .map(({ at }) => Date.parse(at))
@@ -48,7 +48,10 @@ export function findServedUntil(
   const { undoes, returnsTo } = findIntent(options, after)
   if (served !== undefined) {
     const share = (flag: FlagDefinition, atMs: number) =>
-      sumPercentage(weightsOf(settingsIn(flag, environment).targeting.fallthrough, atMs), release.variation)
+      sumPercentage(
+        resolveWeights(getEffectiveSettings(flag, environment).targeting.fallthrough, atMs),
+        release.variation,
+      )
     // If someone has reduced the share since, only an undo asks for the steps that the clock took back then.
     const isReduced = before && !undoes && share(before, nowMs) < share(after, served)
     return isReduced ? Math.min(served, returnsTo ? stampToWallMs(returnsTo) : startMs) : served

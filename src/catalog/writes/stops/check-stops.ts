@@ -3,10 +3,14 @@ import type { Warning } from '../../../authoring/warnings/warning.ts'
 import { FlagsError } from '../../../base/errors.ts'
 import { stampToWallMs } from '../../../base/register.ts'
 import { isOnAt } from '../../../evaluation/compile/time/schedule.ts'
-import { defaultEnvironment, environmentsWith, settingsIn } from '../../../evaluation/model/effective-settings.ts'
-import { renamedTo } from '../../../evaluation/model/former-key.ts'
+import {
+  defaultEnvironment,
+  getEffectiveSettings,
+  listOverridingEnvironments,
+} from '../../../evaluation/model/effective-settings.ts'
+import { findRenameTarget } from '../../../evaluation/model/former-key.ts'
 import type { FlagDefinition } from '../../../evaluation/model/model.ts'
-import { canBeOn, stopText } from '../../../evaluation/model/stop.ts'
+import { canBeOn, describeStop } from '../../../evaluation/model/stop.ts'
 import { sameJson } from '../../../evaluation/model/values/same-json.ts'
 import { joinPath } from '../../../evaluation/model/values/well-formed.ts'
 import type { FlagStop } from '../../../evaluation/ruleset/stops.ts'
@@ -54,7 +58,7 @@ function applyStops(
   const warnings = new Map<string, Warning>()
   function warn(code: Warning['code'], environment: string, name: string, stop: FlagStop, text: string): void {
     const path = environment === defaultEnvironment ? name : `${joinPath('environments', environment)}.${name}`
-    const cause = stopText(permissions.authors ? stop : { ...stop, by: undefined, reason: undefined })
+    const cause = describeStop(permissions.authors ? stop : { ...stop, by: undefined, reason: undefined })
     if (code === 'STOP_HOLDS' && failsIfOvertaken(write, after, stop, environment))
       throw new FlagsError(
         'STOPPED',
@@ -72,7 +76,7 @@ function applyStops(
   // `default` comes first, because other environments inherit the result.
   inForce.sort((a, b) => Number(b.environment === defaultEnvironment) - Number(a.environment === defaultEnvironment))
   // A former key has no settings of its own, so the renamed flag shows which environments are independent.
-  const newKey = renamedTo(before)
+  const newKey = findRenameTarget(before)
   const current = (newKey && write.stored.flag(after.namespace, newKey)) || before
   const covered = inForce.flatMap((stop) =>
     environmentsUnder(stop, current, after).map((name) => ({ stop, name, verdict: decideVerdict(intent, stop, name) })),
@@ -80,7 +84,7 @@ function applyStops(
   for (const { stop, name, verdict } of covered) {
     if (verdict !== 'keep') continue
     if (stop.action === 'off') {
-      const wouldBeOn = canBeOn(settingsIn(flag, name))
+      const wouldBeOn = canBeOn(getEffectiveSettings(flag, name))
       if (wouldBeOn || !hasOwnSwitch(flag, name))
         flag = withEnvironmentSettings(flag, name, { enabled: false, switchSchedule: undefined })
       if (wouldBeOn) warn('STOP_HOLDS', name, 'enabled', stop, `stays off, because CAUSE. ${advice}`)
@@ -132,24 +136,27 @@ function failsIfOvertaken(
 function environmentsUnder(stop: FlagStop, before: FlagDefinition | null, after: FlagDefinition): readonly string[] {
   if (stop.environment !== defaultEnvironment) return [stop.environment]
   const properties = stop.action === 'off' ? (['enabled', 'switchSchedule'] as const) : (['fallthrough'] as const)
-  const independent = before ? environmentsWith(before, ...properties) : stop.exempt
+  const independent = before ? listOverridingEnvironments(before, ...properties) : stop.exempt
   // An earlier write may have copied the stopped percentages into an environment, where they must stay stopped.
   const hasCopy = (name: string) =>
-    before !== null && sameJson(settingsIn(before, name).targeting.fallthrough, before.fallthrough)
+    before !== null && sameJson(getEffectiveSettings(before, name).targeting.fallthrough, before.fallthrough)
   const isExempt = (name: string) =>
     independent.includes(name) && (stop.action === 'off' ? stop.exempt.includes(name) : !hasCopy(name))
-  return [defaultEnvironment, ...environmentsWith(after, ...properties).filter((name) => !isExempt(name))]
+  return [defaultEnvironment, ...listOverridingEnvironments(after, ...properties).filter((name) => !isExempt(name))]
 }
 
 export function hasOwnSwitch(flag: FlagDefinition, environment: string): boolean {
-  return environment === defaultEnvironment || environmentsWith(flag, 'enabled', 'switchSchedule').includes(environment)
+  return (
+    environment === defaultEnvironment ||
+    listOverridingEnvironments(flag, 'enabled', 'switchSchedule').includes(environment)
+  )
 }
 
 /** Returns whether a write turns a flag on, or gives it a new schedule that does. */
 function goesOn(before: FlagDefinition | null, after: FlagDefinition, environment: string, nowMs: number): boolean {
-  const next = settingsIn(after, environment)
+  const next = getEffectiveSettings(after, environment)
   if (!before) return canBeOn(next)
-  const former = settingsIn(before, environment)
+  const former = getEffectiveSettings(before, environment)
   if (isOnAt(former, nowMs)) return false
   return isOnAt(next, nowMs) || (canBeOn(next) && !sameJson(former.switchSchedule, next.switchSchedule))
 }

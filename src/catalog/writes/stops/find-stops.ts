@@ -1,4 +1,4 @@
-import { renamedTo } from '../../../evaluation/model/former-key.ts'
+import { findRenameTarget } from '../../../evaluation/model/former-key.ts'
 import type { FlagDefinition } from '../../../evaluation/model/model.ts'
 import type { Ruleset } from '../../../evaluation/ruleset/ruleset.ts'
 import { type FlagStop, noStops } from '../../../evaluation/ruleset/stops.ts'
@@ -12,9 +12,9 @@ export function findStops(
   intent: SwitchIntent | undefined,
 ): readonly FlagStop[] {
   // The stops of a former key apply to the renamed flag, which takes them with its own write.
-  if (renamedTo(after) !== undefined) return noStops
+  if (findRenameTarget(after) !== undefined) return noStops
   const own = stops(after.namespace, after.key)
   // A former key that becomes a flag again takes the stops of the key that it had meanwhile.
-  const others = new Set([...(intent?.takesStopsOf ?? []), renamedTo(before)].filter((key) => key !== undefined))
+  const others = new Set([...(intent?.takesStopsOf ?? []), findRenameTarget(before)].filter((key) => key !== undefined))
   return others.size === 0 ? own : [...own, ...[...others].flatMap((key) => stops(after.namespace, key))]
 }

@@ -1,9 +1,13 @@
 import { withEnvironmentSettings } from '../../../authoring/edits/with-settings.ts'
 import { advanceRollout } from '../../../authoring/releases/states.ts'
 import { parseInstant } from '../../../evaluation/compile/time/instant.ts'
-import { weightsInForce } from '../../../evaluation/compile/time/schedule.ts'
-import { defaultEnvironment, environmentsWith, settingsIn } from '../../../evaluation/model/effective-settings.ts'
-import { isForExisting } from '../../../evaluation/model/existing-users.ts'
+import { computeCurrentWeights } from '../../../evaluation/compile/time/schedule.ts'
+import {
+  defaultEnvironment,
+  getEffectiveSettings,
+  listOverridingEnvironments,
+} from '../../../evaluation/model/effective-settings.ts'
+import { isExistingUsersRule } from '../../../evaluation/model/existing-users.ts'
 import type { FlagDefinition, Rollout, Rule, Serve } from '../../../evaluation/model/model.ts'
 import { canBeOn } from '../../../evaluation/model/stop.ts'
 import { sameJson } from '../../../evaluation/model/values/same-json.ts'
@@ -18,18 +22,18 @@ export function withoutPendingSteps(
   nowMs: number,
   declared: readonly string[] = [],
 ): FlagDefinition {
-  const { fallthrough, rules } = settingsIn(flag, environment).targeting
+  const { fallthrough, rules } = getEffectiveSettings(flag, environment).targeting
   const frozen = {
     fallthrough: fallthrough && constant(fallthrough, nowMs),
     rules: rules?.map((rule) => ({ ...rule, serve: constant(rule.serve, nowMs) })),
   }
-  const others = environment === defaultEnvironment ? environmentsWith(flag, 'enabled', 'switchSchedule') : []
+  const others = environment === defaultEnvironment ? listOverridingEnvironments(flag, 'enabled', 'switchSchedule') : []
   let result = flag
   for (const property of ['fallthrough', 'rules'] as const) {
     if (sameJson(frozen[property], { fallthrough, rules }[property])) continue
     result = withEnvironmentSettings(result, environment, { [property]: frozen[property] })
     for (const name of others) {
-      const settings = settingsIn(flag, name)
+      const settings = getEffectiveSettings(flag, name)
       if (canBeOn(settings) || declared.includes(name))
         result = withEnvironmentSettings(result, name, { [property]: settings.targeting[property] })
     }
@@ -42,7 +46,7 @@ function constant(serve: Serve, nowMs: number): Serve {
   const { schedule, curve: _, waitingSteps, release, ...rollout } = serve.rollout
   if (!waitingSteps && !release?.suspendedAt && (parseInstant(schedule?.at(-1)?.at ?? '') ?? 0) <= nowMs) return serve
   try {
-    return { rollout: { ...rollout, weights: weightsInForce(serve.rollout, nowMs) } }
+    return { rollout: { ...rollout, weights: computeCurrentWeights(serve.rollout, nowMs) } }
   } catch {
     // A merge can leave an invalid schedule, which must not prevent a switch-off.
     return serve
@@ -62,8 +66,8 @@ export function withFormerPercentages(
   environment: string,
   wayBack?: WayBack,
 ): { readonly flag: FlagDefinition; readonly hasKept: boolean } {
-  const former = settingsIn(before, environment).targeting
-  const next = settingsIn(after, environment).targeting
+  const former = getEffectiveSettings(before, environment).targeting
+  const next = getEffectiveSettings(after, environment).targeting
   let hasKept = false
   /** Returns what replaces `serve`, or undefined if it may be stored. */
   function limit(stored: Serve | undefined, serve: Serve | undefined): Serve | undefined {
@@ -80,7 +84,7 @@ export function withFormerPercentages(
   const rules = next.rules?.flatMap((rule) => {
     const stored = former.rules?.find((other) => isSameRule(other, rule))?.serve
     // Such a rule restores an earlier percentage.
-    if (!stored && isForExisting(rule)) return []
+    if (!stored && isExistingUsersRule(rule)) return []
     const serve = limit(stored, rule.serve)
     return serve ? { ...rule, serve } : rule
   })

@@ -1,14 +1,18 @@
 import type { Now } from '../../../base/clock.ts'
 import type { RegisterChange } from '../../../base/register.ts'
 import { isOnAt } from '../../../evaluation/compile/time/schedule.ts'
-import { defaultEnvironment, environmentsWith, settingsIn } from '../../../evaluation/model/effective-settings.ts'
-import { renamedTo } from '../../../evaluation/model/former-key.ts'
+import {
+  defaultEnvironment,
+  getEffectiveSettings,
+  listOverridingEnvironments,
+} from '../../../evaluation/model/effective-settings.ts'
+import { findRenameTarget } from '../../../evaluation/model/former-key.ts'
 import type { FlagDefinition } from '../../../evaluation/model/model.ts'
 import type { LoggedStop } from '../../../evaluation/model/stop.ts'
 import { settingsPart } from '../../../evaluation/ruleset/flag-version.ts'
 import type { Authorship } from '../../../evaluation/ruleset/registers.ts'
 import type { Ruleset } from '../../../evaluation/ruleset/ruleset.ts'
-import { type FlagStop, type StopData, stopRegister } from '../../../evaluation/ruleset/stops.ts'
+import { createStopRegister, type FlagStop, type StopData } from '../../../evaluation/ruleset/stops.ts'
 import type { ResourceChange } from '../../model/resource-change.ts'
 import type { WriteOptions } from '../write-options.ts'
 import { hasOwnSwitch } from './check-stops.ts'
@@ -44,11 +48,11 @@ export function createStopPlanner({ ruleset, now, newId, sha256 }: StopPlannerDe
     const after = change.after as FlagDefinition
     const nowMs = now().wallMs
     const intent = findIntent(options, change)
-    const target = before && renamedTo(before) === undefined ? renamedTo(after) : undefined
+    const target = before && findRenameTarget(before) === undefined ? findRenameTarget(after) : undefined
     // A rollback or an import makes the flag a former key. Only a held or later stop may pass to the other flag.
     if (target !== undefined && !options.getIntent?.({ namespace, key: target })?.takesStopsOf?.includes(key)) {
       const plain = ruleset.stops(namespace, key).filter((stop) => !stop.held && !isLaterStop(options, stop))
-      return { ends: plain, registers: plain.map((stop) => stopRegister(stop, null)) }
+      return { ends: plain, registers: plain.map((stop) => createStopRegister(stop, null)) }
     }
     const stops = findStops(ruleset.stops, before, after, intent)
     // Flags start out off in a new environment, which does not count as a switch-off.
@@ -88,13 +92,13 @@ export function createStopPlanner({ ruleset, now, newId, sha256 }: StopPlannerDe
       ],
       ...(requested.length > 0 && { logged: requested }),
       registers: [
-        ...added.map((stop) => stopRegister(stop, stop.data)),
+        ...added.map((stop) => createStopRegister(stop, stop.data)),
         ...moved.map(({ action, held, at, by, reason, exempt, ...name }) =>
-          stopRegister({ ...name, key }, { action, held, at, by, reason, except: exempt }),
+          createStopRegister({ ...name, key }, { action, held, at, by, reason, except: exempt }),
         ),
         ...removed
           .filter((stop) => stop.key !== key || !added.some(({ id }) => id === stop.id))
-          .map((stop) => stopRegister(stop, null)),
+          .map((stop) => createStopRegister(stop, null)),
       ],
     }
   }
@@ -106,11 +110,11 @@ function requestedStops(
   isInUse: (environment: string) => boolean,
 ) {
   const { action = 'off', held = false, environments = [] } = intent?.stop ?? {}
-  const goingOff = [defaultEnvironment, ...environmentsWith(after, 'enabled', 'switchSchedule')].filter(
+  const goingOff = [defaultEnvironment, ...listOverridingEnvironments(after, 'enabled', 'switchSchedule')].filter(
     (name) =>
       !(action === 'off' && environments.includes(name)) &&
-      isOnAt(settingsIn(before, name), nowMs) &&
-      !isOnAt(settingsIn(after, name), nowMs) &&
+      isOnAt(getEffectiveSettings(before, name), nowMs) &&
+      !isOnAt(getEffectiveSettings(after, name), nowMs) &&
       isInUse(name),
   )
   return [
@@ -122,7 +126,7 @@ function requestedStops(
 /** Returns the environments with their own switch, except for those that the superseded stops have covered. */
 function leftAlone(flag: FlagDefinition, superseded: readonly FlagStop[]): readonly string[] {
   const covering = superseded.filter(({ held, isOverruled }) => held && !isOverruled)
-  const own = environmentsWith(flag, 'enabled', 'switchSchedule')
+  const own = listOverridingEnvironments(flag, 'enabled', 'switchSchedule')
   return own.filter((name) => covering.every(({ exempt }) => exempt.includes(name)))
 }
 
@@ -135,8 +139,8 @@ interface Write {
 
 function isEnded(stop: FlagStop, { before, after, intent, nowMs }: Write): boolean {
   const { environment } = stop
-  const isOn = isOnAt(settingsIn(after, environment), nowMs)
-  const hadEnded = stop.isOverruled && before !== null && isOnAt(settingsIn(before, environment), nowMs)
+  const isOn = isOnAt(getEffectiveSettings(after, environment), nowMs)
+  const hadEnded = stop.isOverruled && before !== null && isOnAt(getEffectiveSettings(before, environment), nowMs)
   if (stop.action === 'off') return isOn || hadEnded || !hasOwnSwitch(after, environment)
   // A further emergency changes the percentages too.
   if (intent?.stop?.held) return false

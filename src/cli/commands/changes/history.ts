@@ -1,7 +1,7 @@
 import type { Command } from 'commander'
 import { changeVerb } from '../../../authoring/description/entry-text.ts'
 import { pageEntriesMax } from '../../../base/limits.ts'
-import { formerKeyIn } from '../../../evaluation/model/rename-reason.ts'
+import { parseFormerKey } from '../../../evaluation/model/rename-reason.ts'
 import type { ApiResponse } from '../../../schemas/responses.ts'
 import { RejectedError } from '../../command-error.ts'
 import { buildApiPath } from '../../connection/api-client.ts'
@@ -26,7 +26,7 @@ export function addHistoryCommands(program: Command, start: Start): void {
       const earlier = [] as object[]
       const tables = [table]
       let oldest = versions.at(-1)
-      for (let former = formerKeyIn(oldest?.reason); former !== undefined; former = formerKeyIn(oldest?.reason)) {
+      for (let former = parseFormerKey(oldest?.reason); former !== undefined; former = parseFormerKey(oldest?.reason)) {
         // The former key can still exist, with later changes of its own.
         const before = await fetchHistory(session, former, oldest?.at).catch(ignoreMissing)
         if (!before) break

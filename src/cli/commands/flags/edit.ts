@@ -6,11 +6,11 @@ import { clusterNow } from '../../../base/cluster-clock.ts'
 import { parseList } from '../../../base/text/list-text.ts'
 import { printable } from '../../../base/text/printable.ts'
 import { UsageError } from '../../../config/option-parser.ts'
-import { settingsIn } from '../../../evaluation/model/effective-settings.ts'
+import { getEffectiveSettings } from '../../../evaluation/model/effective-settings.ts'
 import { assignedAttribute } from '../../../evaluation/model/existing-users.ts'
 import type { FlagDefinition, FlagType, Rule } from '../../../evaluation/model/model.ts'
 import { bucketsCount } from '../../../evaluation/model/names.ts'
-import { rolloutIn, servedIn, weightsOf } from '../../../evaluation/model/served.ts'
+import { findDefaultRollout, resolveDefaultResult, resolveWeights } from '../../../evaluation/model/served.ts'
 import { toBasisPoints, toPercent } from '../../../evaluation/model/values/percentage.ts'
 import { typeOfValues } from '../../../evaluation/model/values/typed-values.ts'
 import { weightWithoutSubject } from '../../../evaluation/model/without-subject.ts'
@@ -96,7 +96,7 @@ export function addRolloutCommand(program: Command, start: Start): void {
       const replaced =
         held &&
         (rule === undefined
-          ? rolloutIn(held, environment ?? 'default')
+          ? findDefaultRollout(held, environment ?? 'default')
           : findRollout(findRule(held, rule, environment)?.serve))
       const ended = describeCanceledSchedule(key, replaced?.schedule ?? [])
       const flag = (await api.request(request).catch(explainRejection)) as FlagDefinition
@@ -110,13 +110,13 @@ export function addRolloutCommand(program: Command, start: Start): void {
 
 /** States the share of each variation, what the percentages count, and what users without that attribute get. */
 function rolloutText(flag: FlagDefinition, environment = 'default', at?: string): string {
-  const rollout = rolloutIn(flag, environment)
+  const rollout = findDefaultRollout(flag, environment)
   const { bucketBy = 'targetingKey', coverage = bucketsCount } = rollout ?? {}
-  const { weights } = servedIn(flag, environment, at === undefined ? clusterNow() : Date.parse(at))
+  const { weights } = resolveDefaultResult(flag, environment, at === undefined ? clusterNow() : Date.parse(at))
   const shares = describeShares(flag, weights)
   const subjects = describeSubjects(rollout && { rollout })
   const counted = shares.endsWith('%') || subjects !== 'users' ? ` of ${subjects}` : ''
-  const { offVariation } = settingsIn(flag, environment).targeting
+  const { offVariation } = getEffectiveSettings(flag, environment).targeting
   const keyless = weightWithoutSubject(rollout?.weights ?? [], { ...flag, offVariation })
   const sentences = [
     `Set ${flag.key} to ${shares}${counted}${formatEnvironmentSuffix(environment)}${formatTimeSuffix(at)}.`,
@@ -131,14 +131,14 @@ function rolloutText(flag: FlagDefinition, environment = 'default', at?: string)
 }
 
 function findRule(flag: FlagDefinition, name: string, environment = 'default'): Rule | undefined {
-  const { rules = [] } = settingsIn(flag, environment).targeting
+  const { rules = [] } = getEffectiveSettings(flag, environment).targeting
   return rules[findRuleIndex(rules, name)]
 }
 
 function ruleText(flag: FlagDefinition, name: string, environment = 'default', at?: string): string {
   const rule = findRule(flag, name, environment)
   const bucket = rule && findBucket(rule.if)
-  const weights = weightsOf(rule?.serve, at === undefined ? clusterNow() : Date.parse(at))
+  const weights = resolveWeights(rule?.serve, at === undefined ? clusterNow() : Date.parse(at))
   const shares = [findRollout(rule?.serve) && describeShares(flag, weights), bucket && formatPercent(bucket.below)]
   const audience = `${shares.filter(Boolean).join(' within ')} of the ${describeSubjects(rule?.serve)} that match rule ${name}`
   return printable(`Set ${flag.key} to ${audience}${formatEnvironmentSuffix(environment)}${formatTimeSuffix(at)}.`)

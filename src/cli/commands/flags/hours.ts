@@ -2,7 +2,7 @@ import type { Command } from 'commander'
 import { withWeeklyHours } from '../../../authoring/edits/weekly-hours.ts'
 import { parseList } from '../../../base/text/list-text.ts'
 import { UsageError } from '../../../config/option-parser.ts'
-import { defaultEnvironment, settingsIn } from '../../../evaluation/model/effective-settings.ts'
+import { defaultEnvironment, getEffectiveSettings } from '../../../evaluation/model/effective-settings.ts'
 import type { Flag, TimeWindow } from '../../../evaluation/model/model.ts'
 import { weekdays } from '../../../evaluation/model/names.ts'
 import { CommandError } from '../../command-error.ts'
@@ -42,7 +42,7 @@ export function addHoursCommand(program: Command, start: Start): void {
       await editFlag(session, named, async (flag, { api, namespace, environment, print }) => {
         const { key } = flag
         const path = buildApiPath('flags', key)
-        const { rules, offVariation } = settingsIn(flag, environment ?? defaultEnvironment).targeting
+        const { rules, offVariation } = getEffectiveSettings(flag, environment ?? defaultEnvironment).targeting
         if (offVariation === undefined) throw new CommandError(`${key} has no off variation: set offVariation first.`)
         const window = { from, to, ...(days && { days: parseDays(days) }), ...(timeZone && { timeZone }) } as TimeWindow
         const body = JSON.stringify({ rules: withWeeklyHours(rules, always ? undefined : window, offVariation) })

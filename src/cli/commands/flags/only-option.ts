@@ -3,7 +3,7 @@ import { findRollout } from '../../../authoring/edits/keep-hashes.ts'
 import { serveOthersOff, servesOnly } from '../../../authoring/edits/only-targeted.ts'
 import { hasStepsLeft } from '../../../authoring/releases/states.ts'
 import { clusterNow } from '../../../base/cluster-clock.ts'
-import { defaultEnvironment, settingsIn } from '../../../evaluation/model/effective-settings.ts'
+import { defaultEnvironment, getEffectiveSettings } from '../../../evaluation/model/effective-settings.ts'
 import type { Flag, Targeting } from '../../../evaluation/model/model.ts'
 import { CommandError } from '../../command-error.ts'
 import type { Session } from '../../connection/session.ts'
@@ -28,7 +28,7 @@ export function patchOthers(
 ): Pick<Targeting, 'fallthrough'> {
   const fallthrough = serveOthersOff(flag, environment)
   const canLeaveOff = fallthrough !== undefined && fallthrough.variation !== serve
-  const { targeting } = settingsIn(flag, environment)
+  const { targeting } = getEffectiveSettings(flag, environment)
   if (only && !canLeaveOff)
     throw new CommandError(
       fallthrough

@@ -1,9 +1,9 @@
 import type { Command } from 'commander'
 import { createSiblingRollout, findRuleIndex } from '../../../authoring/edits/rule-percentages.ts'
-import { defaultEnvironment, settingsIn } from '../../../evaluation/model/effective-settings.ts'
-import { isForExisting, placeOfNewRule } from '../../../evaluation/model/existing-users.ts'
+import { defaultEnvironment, getEffectiveSettings } from '../../../evaluation/model/effective-settings.ts'
+import { findNewRuleIndex, isExistingUsersRule } from '../../../evaluation/model/existing-users.ts'
 import type { Flag, Serve, Rule as StoredRule, Targeting } from '../../../evaluation/model/model.ts'
-import { percentageServe } from '../../../evaluation/model/values/percentage.ts'
+import { createPercentageServe } from '../../../evaluation/model/values/percentage.ts'
 import { sameJson } from '../../../evaluation/model/values/same-json.ts'
 import { CommandError } from '../../command-error.ts'
 import { buildApiPath } from '../../connection/api-client.ts'
@@ -95,9 +95,9 @@ export function addRuleCommands(program: Command, start: Start): void {
             const message = `${key} already has this rule, and now leaves everyone else off`
             return write(conditional, key, { rules, ...patchOthers(session, flag, options), reason, message })
           }
-          const place = first ? 0 : placeOfNewRule(rules as readonly StoredRule[])
+          const place = first ? 0 : findNewRuleIndex(rules as readonly StoredRule[])
           const kept =
-            !first && (rules as readonly StoredRule[]).slice(place).some(isForExisting)
+            !first && (rules as readonly StoredRule[]).slice(place).some(isExistingUsersRule)
               ? ', before the rules that keep existing users'
               : ''
           await write(conditional, key, {
@@ -137,10 +137,10 @@ function buildServe(
   { serve, percentage }: AddOptions,
 ): Serve {
   if (percentage === undefined) return { variation: serve }
-  const { targeting } = settingsIn(flag, environment)
+  const { targeting } = getEffectiveSettings(flag, environment)
   const names = Object.keys(flag.variations)
   if (!names.includes(serve)) throw new CommandError(`${flag.key} has no variation ${serve}, only ${names.join(', ')}.`)
-  const split = percentageServe(readPercentage(percentage), names, targeting, serve)
+  const split = createPercentageServe(readPercentage(percentage), names, targeting, serve)
   if (typeof split === 'string')
     throw new CommandError(
       `${flag.key} has no off variation for the rest of these users. Add the rule without --percentage, then give each variation its share with rollout --rule.`,
@@ -156,7 +156,7 @@ async function read(session: Session, key: string): Promise<readonly Rule[]> {
 }
 
 function listRules(flag: Flag, { environment = defaultEnvironment }: Session): readonly Rule[] {
-  return settingsIn(flag, environment).targeting.rules ?? []
+  return getEffectiveSettings(flag, environment).targeting.rules ?? []
 }
 
 interface Writing extends Pick<Targeting, 'fallthrough'> {

@@ -3,10 +3,14 @@ import { clusterNow } from '../../../base/cluster-clock.ts'
 import { peerWaitMs } from '../../../base/limits.ts'
 import { quoteForShell } from '../../../base/text/shell-word.ts'
 import { isOnAt } from '../../../evaluation/compile/time/schedule.ts'
-import { defaultEnvironment, environmentsWith, settingsIn } from '../../../evaluation/model/effective-settings.ts'
+import {
+  defaultEnvironment,
+  getEffectiveSettings,
+  listOverridingEnvironments,
+} from '../../../evaluation/model/effective-settings.ts'
 import type { Flag, SwitchStep } from '../../../evaluation/model/model.ts'
 import { findFalseVariation } from '../../../evaluation/model/served.ts'
-import { stopText } from '../../../evaluation/model/stop.ts'
+import { describeStop } from '../../../evaluation/model/stop.ts'
 import { CommandError } from '../../command-error.ts'
 import { editFlags } from '../../connection/edit-flags.ts'
 import { followRenames } from '../../connection/follow-renames.ts'
@@ -77,7 +81,9 @@ async function writeSwitches(
   const details = `${ended}${options.hold ? holdText : stops}`
   const withoutOffValue = enabled
     ? []
-    : flags.filter((flag) => settingsIn(flag, environment ?? defaultEnvironment).targeting.offVariation === undefined)
+    : flags.filter(
+        (flag) => getEffectiveSettings(flag, environment ?? defaultEnvironment).targeting.offVariation === undefined,
+      )
   for (const flag of withoutOffValue) session.warn(describeMissingOffVariation(flag, environment))
   const switched = { enabled, isPartial, keysWithoutOffValue: withoutOffValue.map(({ key }) => key) }
   await patchFlags(session, patches, { ...options, environment, message, details, switched })
@@ -105,13 +111,15 @@ async function checkEndedStops(session: Session, flags: readonly Flag[], started
       throw new CommandError(
         `${formatStop(stop)} That happened after this command started, so nothing was changed. To override it, run the command again.`,
       )
-    return ` ${flags.length > 1 ? flag.key : 'It'} had been stopped: ${stopText(stop, formatUtcTime(stop.at))}.`
+    return ` ${flags.length > 1 ? flag.key : 'It'} had been stopped: ${describeStop(stop, formatUtcTime(stop.at))}.`
   })
   return texts.join('')
 }
 
 function endedSchedules(flags: readonly Flag[], environment = defaultEnvironment): string {
-  return flags.map((flag) => describeCanceledSchedule(flag.key, settingsIn(flag, environment).switchSchedule)).join('')
+  return flags
+    .map((flag) => describeCanceledSchedule(flag.key, getEffectiveSettings(flag, environment).switchSchedule))
+    .join('')
 }
 
 function isDefault(environment: string | undefined): boolean {
@@ -120,14 +128,14 @@ function isDefault(environment: string | undefined): boolean {
 
 /** True if an environment keeps the other state after a change of `default`. */
 function differsSomewhere(flag: Flag, enabled: boolean): boolean {
-  return environmentsWith(flag, 'enabled', 'switchSchedule').some(
-    (name) => isOnAt(settingsIn(flag, name), clusterNow()) !== enabled,
+  return listOverridingEnvironments(flag, 'enabled', 'switchSchedule').some(
+    (name) => isOnAt(getEffectiveSettings(flag, name), clusterNow()) !== enabled,
   )
 }
 
 /** Returns the patch that adds a step to the schedule of a switch, or replaces the one at the same time. */
 function withStep(flag: Flag, environment: string | undefined, step: SwitchStep): object {
-  const { switchSchedule } = settingsIn(flag, environment ?? defaultEnvironment)
+  const { switchSchedule } = getEffectiveSettings(flag, environment ?? defaultEnvironment)
   const others = switchSchedule.filter(({ at }) => Date.parse(at) !== Date.parse(step.at))
   return { switchSchedule: [...others, step].toSorted((one, other) => Date.parse(one.at) - Date.parse(other.at)) }
 }

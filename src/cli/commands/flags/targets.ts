@@ -1,7 +1,7 @@
 import type { Command } from 'commander'
 import { parseList } from '../../../base/text/list-text.ts'
 import { UsageError } from '../../../config/option-parser.ts'
-import { defaultEnvironment, settingsIn } from '../../../evaluation/model/effective-settings.ts'
+import { defaultEnvironment, getEffectiveSettings } from '../../../evaluation/model/effective-settings.ts'
 import type { Flag } from '../../../evaluation/model/model.ts'
 import { CommandError } from '../../command-error.ts'
 import { buildApiPath } from '../../connection/api-client.ts'
@@ -42,7 +42,7 @@ export function addTargetCommand(program: Command, start: Start): void {
         await editFlag(session, given, async (flag, { api, namespace, environment, print }) => {
           const { key } = flag
           const path = buildApiPath('flags', key)
-          const { overrides = {} } = settingsIn(flag, environment ?? defaultEnvironment).targeting
+          const { overrides = {} } = getEffectiveSettings(flag, environment ?? defaultEnvironment).targeting
           const held = overrides[by] ?? {}
           const missing = remove ? users.filter((user) => !Object.hasOwn(held, user)) : []
           if (missing.length > 0)

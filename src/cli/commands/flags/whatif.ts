@@ -1,5 +1,5 @@
 import type { Command } from 'commander'
-import { patchIn } from '../../../evaluation/model/effective-settings.ts'
+import { toFlagPatch } from '../../../evaluation/model/effective-settings.ts'
 import { warnOfImpliedDefault } from '../../connection/read-environments.ts'
 import { addConnectionOptions, type Start } from '../../connection/session.ts'
 import { readContexts } from '../../input/contexts.ts'
@@ -36,7 +36,7 @@ export function addWhatIfCommand(program: Command, start: Start): void {
     start(async (session, key: string, settings: readonly string[], { contexts: file }: { contexts: string }) => {
       const { api, namespace, environment, print } = session
       const settled = parsePatch(settings, await readChangedFlagType(session, key, settings), session.warn)
-      const patch = isSharedByAll(settled) ? settled : patchIn(environment, settled)
+      const patch = isSharedByAll(settled) ? settled : toFlagPatch(environment, settled)
       const body = JSON.stringify({ key, patch, contexts: await readContexts(file) })
       const response = await api.request({ method: 'POST', path: '/whatif', query: { namespace, environment }, body })
       await print(response, () => describe(response as WhatIfResponse))

@@ -1,5 +1,5 @@
 import { useState } from 'preact/hooks'
-import { servedIn } from '../../../evaluation/model/served.ts'
+import { resolveDefaultResult } from '../../../evaluation/model/served.ts'
 import type { Flag } from '../../api/types.ts'
 import { describeState } from '../../changes/served-words.ts'
 import { now } from '../../components/format.ts'
@@ -31,7 +31,7 @@ export function EnvironmentTiles({ flag }: { readonly flag: Flag }) {
 }
 
 function Tile({ flag, name }: { readonly flag: Flag; readonly name: string }) {
-  const { enabled } = servedIn(flag, name, now.value)
+  const { enabled } = resolveDefaultResult(flag, name, now.value)
   const isSelected = name === environment.value
   const draft = isSelected ? findDraft(flag, name) : undefined
   const isOn = draft ? readDraftState(draft.mine, name).enabled : enabled

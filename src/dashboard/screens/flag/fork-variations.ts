@@ -2,7 +2,7 @@ import { listServable } from '../../../authoring/edits/variations-in-effect.ts'
 import { withEnvironmentSettings } from '../../../authoring/edits/with-settings.ts'
 import { withOwnRenamed } from '../../../authoring/warnings/renamed-variations.ts'
 import { isObject } from '../../../base/is-object.ts'
-import { pickTargeting, settingsIn } from '../../../evaluation/model/effective-settings.ts'
+import { getEffectiveSettings, pickTargeting } from '../../../evaluation/model/effective-settings.ts'
 import { pickProperties, targetingProperties } from '../../../evaluation/model/flag-properties.ts'
 import type { FlagDefinition, Json } from '../../../evaluation/model/model.ts'
 import { sameJson } from '../../../evaluation/model/values/same-json.ts'
@@ -36,7 +36,7 @@ export function forkVariations(
     newNames.set(name, `${stem}-v${version}`)
     variations[`${stem}-v${version}`] = after.variations[name] as Json
   }
-  const targeting = pickTargeting(settingsIn(after, environment).targeting)
+  const targeting = pickTargeting(getEffectiveSettings(after, environment).targeting)
   const renamed = withOwnRenamed(targeting, newNames)
   const changed = targetingProperties.filter((property) => !sameJson(renamed[property], targeting[property]))
   return withEnvironmentSettings({ ...after, variations }, environment, pickProperties(renamed, changed))

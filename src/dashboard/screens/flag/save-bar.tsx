@@ -1,7 +1,7 @@
 import { useState } from 'preact/hooks'
 import { findAffectedEnvironments } from '../../../authoring/edits/affected.ts'
 import { clusterNow } from '../../../base/cluster-clock.ts'
-import { settingsIn } from '../../../evaluation/model/effective-settings.ts'
+import { getEffectiveSettings } from '../../../evaluation/model/effective-settings.ts'
 import { Problem } from '../../api/client.ts'
 import type { Flag, Warning } from '../../api/types.ts'
 import { describeIssue } from '../../changes/issue-words.ts'
@@ -207,7 +207,7 @@ function Review({ draft }: { readonly draft: Draft }) {
 
 /** Corrects a percentage that SDKs of another server cannot evaluate. */
 function UseAlgorithm({ flag, warning: { algorithm } }: { readonly flag: Flag; readonly warning: Warning }) {
-  const { fallthrough } = settingsIn(flag, environment.value).targeting
+  const { fallthrough } = getEffectiveSettings(flag, environment.value).targeting
   if (!algorithm || !fallthrough || !('rollout' in fallthrough)) return null
   const rollout = { ...fallthrough.rollout, algorithm }
   return (

@@ -1,6 +1,6 @@
 import { describeAudience } from '../../../authoring/description/settings-text.ts'
 import { uncapitalize } from '../../../authoring/description/words.ts'
-import { servedIn } from '../../../evaluation/model/served.ts'
+import { resolveDefaultResult } from '../../../evaluation/model/served.ts'
 import type { Flag } from '../../api/types.ts'
 import { describeOffValue } from '../../changes/served-words.ts'
 import { now } from '../../components/format.ts'
@@ -72,7 +72,7 @@ export function FlagRow({ flag, environments, index, filled, day, stale, selecti
 }
 
 function InEnvironment({ flag, name }: { readonly flag: Flag; readonly name: string }) {
-  const { enabled } = servedIn(flag, name, now.value)
+  const { enabled } = resolveDefaultResult(flag, name, now.value)
   const text = enabled
     ? describeAudience(flag, name, now.value)
     : uncapitalize(describeOffValue(flag, name) ?? texts.off)

@@ -1,6 +1,6 @@
 import { computed, effect, signal } from '@preact/signals'
 import { clusterNow } from '../../../base/cluster-clock.ts'
-import { servedIn } from '../../../evaluation/model/served.ts'
+import { resolveDefaultResult } from '../../../evaluation/model/served.ts'
 import type { Flag } from '../../api/types.ts'
 import { clear, createFlagFilter, isSet, matchesFilter } from '../../state/flag-filter.ts'
 import { isLoaded } from '../../state/flags.ts'
@@ -55,5 +55,5 @@ export const changedSince = computed(() => {
 function isWanted(flag: Flag): boolean {
   if (!matchesFilter(wanted, flag)) return false
   if (wanted.state.value === '') return true
-  return servedIn(flag, environment.value, clusterNow()).enabled === (wanted.state.value === 'on')
+  return resolveDefaultResult(flag, environment.value, clusterNow()).enabled === (wanted.state.value === 'on')
 }

@@ -2,7 +2,12 @@ import { useLayoutEffect } from 'preact/hooks'
 import { useRoute } from 'preact-iso/router'
 import { describeNextStep, describeShares } from '../../../authoring/description/settings-text.ts'
 import type { PendingStep } from '../../../evaluation/model/pending-steps.ts'
-import { type Running, rolledOut, rolloutIn, runningIn } from '../../../evaluation/model/served.ts'
+import {
+  findDefaultRollout,
+  findRolloutShare,
+  listRunningRollouts,
+  type RunningRollout,
+} from '../../../evaluation/model/served.ts'
 import type { Flag, Rollout } from '../../api/types.ts'
 import { formatExactTime, now } from '../../components/format.ts'
 import { EnvironmentBadge } from '../../components/reason-dialog.tsx'
@@ -27,8 +32,8 @@ const t = texts.rollouts
 export function RolloutScreen() {
   const { key = '' } = useRoute().params
   const flag = flags.value.get(key)
-  const [running] = flag ? runningIn([flag], environment.value, now.value) : []
-  const rollout = flag && rolloutIn(flag, environment.value)
+  const [running] = flag ? listRunningRollouts([flag], environment.value, now.value) : []
+  const rollout = flag && findDefaultRollout(flag, environment.value)
   // Users who look for the cause of a stop need its guards and its history.
   const watched = running || rollout?.guards || rollout?.release?.stopIf ? rollout : undefined
   useLayoutEffect(() => {
@@ -64,7 +69,7 @@ export function RolloutScreen() {
   )
 }
 
-function Now({ running: { flag, weights, next } }: { readonly running: Running }) {
+function Now({ running: { flag, weights, next } }: { readonly running: RunningRollout }) {
   return (
     <span class="share">
       <WeightBar flag={flag} weights={weights} />
@@ -81,7 +86,7 @@ function Waiting({ flag, step }: { readonly flag: Flag; readonly step: PendingSt
 
 function Watched({ flag, rollout }: { readonly flag: Flag; readonly rollout: Rollout }) {
   const { schedule = [], weights } = rollout
-  const share = (of: typeof weights) => rolledOut(flag, { enabled: true, weights: of })
+  const share = (of: typeof weights) => findRolloutShare(flag, { enabled: true, weights: of })
   const first = share(weights)
   return (
     <div class="two">

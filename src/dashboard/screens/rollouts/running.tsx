@@ -1,9 +1,9 @@
 import { useState } from 'preact/hooks'
 import { describeShares } from '../../../authoring/description/settings-text.ts'
 import { clusterNow } from '../../../base/cluster-clock.ts'
-import { patchIn } from '../../../evaluation/model/effective-settings.ts'
-import { nextStepPatch, pausePatch } from '../../../evaluation/model/pending-steps.ts'
-import { type Running, weightsOf } from '../../../evaluation/model/served.ts'
+import { toFlagPatch } from '../../../evaluation/model/effective-settings.ts'
+import { createNextStepPatch, createPausePatch } from '../../../evaluation/model/pending-steps.ts'
+import { type RunningRollout, resolveWeights } from '../../../evaluation/model/served.ts'
 import type { Weight } from '../../api/types.ts'
 import { Button } from '../../components/button.tsx'
 import { now } from '../../components/format.ts'
@@ -21,7 +21,7 @@ import { texts } from '../../texts.ts'
 const t = texts.rollouts
 
 /** Buttons to pause a rollout with steps and to run the next one. Shows nothing for other rollouts. */
-export function Steps({ running }: { readonly running: Running }) {
+export function Steps({ running }: { readonly running: RunningRollout }) {
   const [isHastening, setHastening] = useState(false)
   const { flag, next, rollout } = running
   const name = environment.value
@@ -29,7 +29,7 @@ export function Steps({ running }: { readonly running: Running }) {
   async function hold(patch: object, weights: readonly Weight[], reason: string, done = t.held): Promise<void> {
     try {
       const headers = { 'if-match': `"${flag.version}"` }
-      await patchFlag(flag.key, patchIn(name, patch), { query: { reason }, headers })
+      await patchFlag(flag.key, toFlagPatch(name, patch), { query: { reason }, headers })
       showWritten(done(flag.key, describeShares(flag, weights)))
     } catch (error) {
       showProblem(error)
@@ -40,8 +40,8 @@ export function Steps({ running }: { readonly running: Running }) {
   })
   const production = affected.filter(isProduction)
   function pause(): void {
-    const weights = weightsOf({ rollout }, clusterNow())
-    void hold(pausePatch(rollout, weights), weights, t.paused, t.pausedAt)
+    const weights = resolveWeights({ rollout }, clusterNow())
+    void hold(createPausePatch(rollout, weights), weights, t.paused, t.pausedAt)
   }
   return (
     <span class="share">
@@ -60,9 +60,9 @@ export function Steps({ running }: { readonly running: Running }) {
           action={t.goOnNow}
           isProposed={affected.some((one) => protections.value.has(one))}
           onClose={() => setHastening(false)}
-          onGo={(reason) => void hold(nextStepPatch(rollout, now.value), next.weights, reason)}
+          onGo={(reason) => void hold(createNextStepPatch(rollout, now.value), next.weights, reason)}
         >
-          <PatchPreview patches={{ [flag.key]: patchIn(name, nextStepPatch(rollout, now.value)) }} />
+          <PatchPreview patches={{ [flag.key]: toFlagPatch(name, createNextStepPatch(rollout, now.value)) }} />
         </ReasonDialog>
       )}
     </span>

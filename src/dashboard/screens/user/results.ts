@@ -1,7 +1,7 @@
 import { describeCondition, joinPieces } from '../../../authoring/description/describe-rule.ts'
 import { describeStep, findRange, locateStep } from '../../../authoring/description/step-words.ts'
 import type { Step } from '../../../evaluation/compile/explain/trace.ts'
-import { settingsIn } from '../../../evaluation/model/effective-settings.ts'
+import { getEffectiveSettings } from '../../../evaluation/model/effective-settings.ts'
 import { toSharedKey } from '../../../evaluation/model/override-keys.ts'
 import { callApi } from '../../api/client.ts'
 import type { Flag, Json } from '../../api/types.ts'
@@ -73,7 +73,7 @@ export function describeReason(flag: Flag, environment: string, result: UserResu
   const rule = steps.findLast(({ kind, outcome }) => kind === 'rule' && outcome === true)
   const split = steps.findLast(({ kind }) => kind === 'rollout')
   const index = Number(/rules\[(\d{1,4})\]/.exec(rule?.at ?? '')?.[1] ?? -1)
-  const condition = settingsIn(flag, environment).targeting.rules?.[index]?.if
+  const condition = getEffectiveSettings(flag, environment).targeting.rules?.[index]?.if
   const words = [
     rule && condition && `${locateStep(rule, steps)}: ${joinPieces(describeCondition(condition, overviewAt()))}`,
     split && shareWords(split),

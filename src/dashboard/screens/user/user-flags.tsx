@@ -1,7 +1,7 @@
 import { useState } from 'preact/hooks'
 import { servesOnly } from '../../../authoring/edits/only-targeted.ts'
 import { clusterNow } from '../../../base/cluster-clock.ts'
-import { settingsIn } from '../../../evaluation/model/effective-settings.ts'
+import { getEffectiveSettings } from '../../../evaluation/model/effective-settings.ts'
 import type { Flag } from '../../api/types.ts'
 import { TextField } from '../../components/fields.tsx'
 import { Table } from '../../components/item-table.tsx'
@@ -178,7 +178,7 @@ function MissingAttributes({ rows, onAdd }: { readonly rows: readonly Row[] } & 
 
 /** True if every rule and target serves the same variation, so that no attribute can change the result. */
 function isUniform(flag: Flag, environment: string, { variation = '' }: UserResult): boolean {
-  const { targeting } = settingsIn(flag, environment)
+  const { targeting } = getEffectiveSettings(flag, environment)
   const targeted = Object.values(targeting.overrides ?? {}).flatMap(Object.values)
   return (
     !targeting.prerequisites?.length &&

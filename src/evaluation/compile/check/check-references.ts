@@ -5,28 +5,28 @@ import {
   referenceDepthMax,
   referencesCheckedMax,
 } from '../../../base/limits.ts'
-import { isForPages } from '../../model/available-to.ts'
-import { defaultEnvironment, settingsIn } from '../../model/effective-settings.ts'
+import { isAvailableToBrowsers } from '../../model/available-to.ts'
+import { defaultEnvironment, getEffectiveSettings } from '../../model/effective-settings.ts'
 import type { FlagDefinition, SegmentDefinition } from '../../model/model.ts'
 import {
-  Chains,
-  flagReferences,
-  leadingTo,
+  collectFlagReferences,
+  collectSegmentReferences,
+  findAncestors,
+  findReachable,
   noReferences,
+  ReferenceChains,
   type References,
-  reachableFrom,
-  segmentReferences,
 } from '../../model/references.ts'
 import {
+  checkStepLimit,
+  countReachableSegmentSteps,
+  countSegmentSteps,
+  countStepsWithReferences,
+  countTargetingSteps,
   type ReferenceSource,
-  segmentSteps,
-  segmentsSteps,
-  stepsIssue,
-  stepsWithReferences,
   storedStepsMax,
-  targetingSteps,
 } from '../conditions/steps.ts'
-import { newIssues } from './edited-flag.ts'
+import { findNewIssues } from './edited-flag.ts'
 
 /** The stored flags and segments that a write leaves unchanged. */
 export interface Existing {
@@ -78,7 +78,7 @@ export function* checkEdits(
           checked.kind === 'segment' && segment ? [segment] : [],
         ),
       ].flatMap((one) => one.faults)
-    yield { ...checked, faults: newIssues(checked.faults, before) }
+    yield { ...checked, faults: findNewIssues(checked.faults, before) }
   }
 }
 
@@ -109,7 +109,7 @@ function* checkEach(
 
 /** Checks one flag. Paths are relative to it. */
 export function checkFlagReferences(existing: Existing, flag: FlagDefinition): InputIssue[] {
-  if (isPlain(flag)) return tooManySteps(targetingSteps(flag))
+  if (isPlain(flag)) return tooManySteps(countTargetingSteps(flag))
   return flagIssues(new KnownDefinitions(overlay(existing, [flag], []), flag.namespace), flag)
 }
 
@@ -134,14 +134,14 @@ function overlay(
 
 /** Returns whether a flag has neither references nor environments. Most flags are plain, and need few checks. */
 function isPlain(flag: FlagDefinition): boolean {
-  return !flag.environments && flagReferences(flag) === noReferences
+  return !flag.environments && collectFlagReferences(flag) === noReferences
 }
 
 function flagIssues(around: KnownDefinitions, flag: FlagDefinition): InputIssue[] {
-  if (isPlain(flag)) return around.stepsIssues(targetingSteps(flag))
+  if (isPlain(flag)) return around.stepsIssues(countTargetingSteps(flag))
   const issues = new Map<string, InputIssue>()
   for (const environment of environmentsAround(around, flag)) {
-    for (const issue of issuesIn(environment, flag, around)) issues.set(`${issue.path} ${issue.message}`, issue)
+    for (const issue of checkEnvironment(environment, flag, around)) issues.set(`${issue.path} ${issue.message}`, issue)
     if (around.exhausted) return [{ path: '', message: tooManyReferences }]
   }
   return [...issues.values(), ...prerequisiteVariationIssues(around, flag), ...availabilityIssues(around, flag)]
@@ -154,9 +154,9 @@ const tooLargeDocument: InputIssue = {
   message: `was not checked, because the references of the previous items took more than ${documentReferencesCheckedMax} steps. Split the document`,
 }
 
-function issuesIn(environment: string, flag: FlagDefinition, around: KnownDefinitions): InputIssue[] {
-  const { targeting, pathOf } = settingsIn(flag, environment)
-  const references = flagReferences(targeting, pathOf)
+function checkEnvironment(environment: string, flag: FlagDefinition, around: KnownDefinitions): InputIssue[] {
+  const { targeting, locate } = getEffectiveSettings(flag, environment)
+  const references = collectFlagReferences(targeting, locate)
   const issues: InputIssue[] = []
   for (const [key, path] of references.segments) {
     if (!around.segment(key)) issues.push({ path, message: `refers to the segment "${key}", which does not exist` })
@@ -164,11 +164,14 @@ function issuesIn(environment: string, flag: FlagDefinition, around: KnownDefini
   const next = (key: string) => around.references(key, environment).flags.keys()
   const missing = (key: string) => (around.has(key) ? '' : `refers to the flag "${key}", which does not exist`)
   issues.push(...chainIssues('flag', flag.key, references.flags, next, missing))
-  return [...issues, ...around.stepsIssues(stepsWithReferences(targeting, around.askableIn(environment)))]
+  return [
+    ...issues,
+    ...around.stepsIssues(countStepsWithReferences(targeting, around.createReferenceSource(environment))),
+  ]
 }
 
 function tooManySteps(steps: number, most = evaluationStepsMax): InputIssue[] {
-  const message = stepsIssue(steps, most)
+  const message = checkStepLimit(steps, most)
   return message === '' ? [] : [{ path: '', message, excess: steps - most }]
 }
 
@@ -181,9 +184,9 @@ function environmentsAround(around: KnownDefinitions, flag: FlagDefinition): Rea
   const visit = (definition: FlagDefinition | undefined): string[] => {
     const own = [defaultEnvironment, ...ownReferencing(definition)]
     for (const environment of own) environments.add(environment)
-    return definition ? own.flatMap((name) => [...around.referencesOf(definition, name).flags.keys()]) : []
+    return definition ? own.flatMap((name) => [...around.collectReferences(definition, name).flags.keys()]) : []
   }
-  reachableFrom(visit(flag), (key) => visit(around.flag(key)))
+  findReachable(visit(flag), (key) => visit(around.flag(key)))
   return environments
 }
 
@@ -253,24 +256,25 @@ class KnownDefinitions {
 
   references(key: string, environment: string): References {
     const definition = this.flag(key)
-    return definition ? this.referencesOf(definition, environment) : noReferences
+    return definition ? this.collectReferences(definition, environment) : noReferences
   }
 
-  referencesOf(definition: FlagDefinition, environment: string): References {
+  collectReferences(definition: FlagDefinition, environment: string): References {
     const inForce = ownReferencing(definition).includes(environment) ? environment : defaultEnvironment
     const byEnvironment = this.#references.get(definition) ?? new Map<string, References>()
     this.#references.set(definition, byEnvironment)
-    const found = byEnvironment.get(inForce) ?? flagReferences(settingsIn(definition, inForce).targeting)
+    const found =
+      byEnvironment.get(inForce) ?? collectFlagReferences(getEffectiveSettings(definition, inForce).targeting)
     byEnvironment.set(inForce, found)
     this.#looked += found.flags.size
     return found
   }
 
-  askableIn(environment: string): ReferenceSource {
+  createReferenceSource(environment: string): ReferenceSource {
     return {
       flag: (key) => {
         const definition = this.flag(key)
-        return definition && settingsIn(definition, environment).targeting
+        return definition && getEffectiveSettings(definition, environment).targeting
       },
       segment: (key) => this.segment(key),
     }
@@ -281,12 +285,12 @@ function segmentIssues(around: KnownDefinitions, segment: SegmentDefinition): In
   const find = (key: string) => around.segment(key)
   const next = (key: string) => {
     const definition = find(key)
-    return definition ? segmentReferences(definition).segments.keys() : []
+    return definition ? collectSegmentReferences(definition).segments.keys() : []
   }
-  const references = segmentReferences(segment).segments
+  const references = collectSegmentReferences(segment).segments
   const missing = (key: string) => (find(key) ? '' : `refers to the segment "${key}", which does not exist`)
   const issues = chainIssues('segment', segment.key, references, next, missing)
-  const steps = segmentSteps(segment) + segmentsSteps(references.keys(), { segment: find })
+  const steps = countSegmentSteps(segment) + countReachableSegmentSteps(references.keys(), { segment: find })
   return [...issues, ...around.stepsIssues(steps)]
 }
 
@@ -302,9 +306,9 @@ function chainIssues(
   missing: (key: string) => string,
 ): InputIssue[] {
   if (references.size === 0) return []
-  const chains = new Chains(next)
+  const chains = new ReferenceChains(next)
   const endless = [...references.keys()].some((key) => chains.isEndless(key))
-  const leadingBack = endless ? leadingTo(self, references.keys(), next) : new Set<string>()
+  const leadingBack = endless ? findAncestors(self, references.keys(), next) : new Set<string>()
   return [...references].flatMap(([key, path]) => {
     const message =
       missing(key) ||
@@ -338,15 +342,15 @@ function prerequisiteVariationIssues(around: KnownDefinitions, flag: FlagDefinit
 
 /** Pages evaluate with their own ruleset, so it must contain everything that their flags refer to. */
 function availabilityIssues(around: KnownDefinitions, flag: FlagDefinition): InputIssue[] {
-  if (!isForPages(flag)) return []
+  if (!isAvailableToBrowsers(flag)) return []
   const environments = [defaultEnvironment, ...ownReferencing(flag)]
   const named = environments.flatMap((environment) => {
-    const { targeting, pathOf } = settingsIn(flag, environment)
-    return [...flagReferences(targeting, pathOf).flags]
+    const { targeting, locate } = getEffectiveSettings(flag, environment)
+    return [...collectFlagReferences(targeting, locate).flags]
   })
   return [...new Map(named)].flatMap(([key, path]) => {
     const other = around.named(key)
-    if (!other || isForPages(other)) return []
+    if (!other || isAvailableToBrowsers(other)) return []
     const message = `refers to the flag "${key}", which is for servers only. Set availableTo to ["server"] here too`
     return [{ path, message }]
   })

@@ -4,9 +4,9 @@ import type { FlagDefinition, Serve, Targeting } from '../../model/model.ts'
 import { joinPath } from '../../model/values/well-formed.ts'
 
 /** Checks a flag's experiment, guards and bandits. The compiler skips these because they do not affect evaluation. */
-export function comparingIssues(flag: FlagDefinition): InputIssue[] {
+export function checkComparisons(flag: FlagDefinition): InputIssue[] {
   const { variations, environments = {} } = flag
-  const issuesIn = (settings: Targeting, prefix: string) => [
+  const checkSettings = (settings: Targeting, prefix: string) => [
     ...misplacedIssues(settings, prefix),
     ...guardIssues(settings, prefix, variations),
     ...banditIssues(settings, prefix, flag),
@@ -14,8 +14,8 @@ export function comparingIssues(flag: FlagDefinition): InputIssue[] {
   ]
   return [
     ...experimentIssues(flag),
-    ...issuesIn(flag, ''),
-    ...Object.entries(environments).flatMap(([name, own]) => issuesIn(own, `${joinPath('environments', name)}.`)),
+    ...checkSettings(flag, ''),
+    ...Object.entries(environments).flatMap(([name, own]) => checkSettings(own, `${joinPath('environments', name)}.`)),
   ]
 }
 
@@ -33,7 +33,7 @@ function experimentIssues({ experiment, variations }: FlagDefinition): InputIssu
 function misplacedIssues({ rules = [] }: Targeting, prefix: string): InputIssue[] {
   return rules.flatMap(({ serve }, index) =>
     (['guards', 'bandit', 'waitingSteps', 'release'] as const)
-      .filter((name) => rolloutOf(serve)?.[name])
+      .filter((name) => findRollout(serve)?.[name])
       .map((name) => ({
         path: `${prefix}rules[${index}].serve.rollout.${name}`,
         message: `${name === 'bandit' ? 'is' : 'are'} only allowed in the fallthrough`,
@@ -46,7 +46,7 @@ function guardIssues(
   prefix: string,
   variations: FlagDefinition['variations'],
 ): InputIssue[] {
-  return guardsOf(fallthrough).flatMap(({ against }, index) =>
+  return listGuards(fallthrough).flatMap(({ against }, index) =>
     controlIssues(against, `${prefix}fallthrough.rollout.guards[${index}].against`, variations),
   )
 }
@@ -56,7 +56,7 @@ function waitingIssues(
   prefix: string,
   variations: FlagDefinition['variations'],
 ): InputIssue[] {
-  const { waitingSteps, release, schedule, bandit, weights = [] } = rolloutOf(fallthrough) ?? {}
+  const { waitingSteps, release, schedule, bandit, weights = [] } = findRollout(fallthrough) ?? {}
   if (release?.stopIf && release.dates)
     return [
       {
@@ -78,7 +78,7 @@ function waitingIssues(
 }
 
 function banditIssues({ fallthrough }: Targeting, prefix: string, flag: FlagDefinition): InputIssue[] {
-  const rollout = rolloutOf(fallthrough)
+  const rollout = findRollout(fallthrough)
   if (!rollout?.bandit) return []
   const issues: InputIssue[] = []
   const path = `${prefix}fallthrough.rollout.bandit`
@@ -107,10 +107,10 @@ function controlIssues(name: string, path: string, variations: FlagDefinition['v
   return issues
 }
 
-function guardsOf(serve: Serve | undefined) {
-  return rolloutOf(serve)?.guards ?? []
+function listGuards(serve: Serve | undefined) {
+  return findRollout(serve)?.guards ?? []
 }
 
-function rolloutOf(serve: Serve | undefined) {
+function findRollout(serve: Serve | undefined) {
   return serve && 'rollout' in serve ? serve.rollout : undefined
 }

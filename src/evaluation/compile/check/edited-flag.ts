@@ -7,18 +7,21 @@ import { sameJson } from '../../model/values/same-json.ts'
  * issues are tolerated: users must be able to turn it off and repair it step by step. List positions are ignored,
  * because removing a rule shifts the others. A value may stay above a limit if the edit reduces it.
  */
-export function newIssues(issues: readonly InputIssue[], before: () => readonly InputIssue[]): readonly InputIssue[] {
+export function findNewIssues(
+  issues: readonly InputIssue[],
+  before: () => readonly InputIssue[],
+): readonly InputIssue[] {
   if (issues.length === 0) return issues
-  const known = Map.groupBy(before(), nameOf)
+  const known = Map.groupBy(before(), identifyIssue)
   return issues.filter((issue) => {
-    const left = known.get(nameOf(issue)) ?? []
+    const left = known.get(identifyIssue(issue)) ?? []
     const held = left.findIndex(({ excess = 0 }) => excess >= (issue.excess ?? 0))
     if (held >= 0) left.splice(held, 1)
     return held < 0
   })
 }
 
-function nameOf({ path, message, excess }: InputIssue): string {
+function identifyIssue({ path, message, excess }: InputIssue): string {
   const kind = excess === undefined ? message : message.replaceAll(/\d+/g, 'N')
   return `${path.replaceAll(/\[\d{1,9}\]/g, '[]')} ${kind}`
 }

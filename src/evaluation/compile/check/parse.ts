@@ -7,19 +7,19 @@ import { toDefinition } from '../../model/complete-flag.ts'
 import { defaultEnvironment } from '../../model/effective-settings.ts'
 import type { FlagDefinition, Rule, SegmentDefinition } from '../../model/model.ts'
 import { type FlagDocument, flagDocumentSchema, flagKeySchema, segmentDocumentSchema } from '../../model/schema.ts'
-import { shapeIssues, withKnownNames } from '../../model/values/shape-issues.ts'
-import { valueIssues } from '../../model/values/value-schema.ts'
+import { toShapeIssues, withKnownNames } from '../../model/values/shape-issues.ts'
+import { checkVariationValues } from '../../model/values/value-schema.ts'
 import { findIllFormed, joinPath, withoutUndefined } from '../../model/values/well-formed.ts'
 import { findLongNumber } from '../../model/values/whole-numbers.ts'
 import { provideAllLibraries } from '../all-libraries.ts'
-import { newCompilation, permissiveResolver } from '../compilation.ts'
+import { createCompilation, permissiveResolver } from '../compilation.ts'
 import { compileDecision } from '../compile.ts'
 import { compileSegment, noFlagsInSegments } from '../conditions/segment-tests.ts'
 import { withFinerBuckets } from '../serve/finer-buckets.ts'
 import { formatInstant, parseInstant } from '../time/instant.ts'
-import { comparingIssues } from './comparing-issues.ts'
-import { isSwitchingOnly, newIssues } from './edited-flag.ts'
-import { sizeAdvice } from './size-advice.ts'
+import { checkComparisons } from './comparing-issues.ts'
+import { findNewIssues, isSwitchingOnly } from './edited-flag.ts'
+import { suggestSizeReduction } from './size-advice.ts'
 
 provideAllLibraries()
 
@@ -42,8 +42,8 @@ export function parseFlag(namespace: string, input: unknown, held?: FlagDefiniti
   if (!held) issues.push(...sizeIssues(document, flagBytesMax), ...flagIssues(definition))
   else {
     if (sizeIssues(document, flagBytesMax).length > 0 && !isSwitchingOnly(held, definition))
-      issues.push(...sizeIssues(document, Math.max(flagBytesMax, bytesOf(held, flagBytesMax))))
-    issues.push(...newIssues(issuesOfEdit(definition), () => flagIssues(held)))
+      issues.push(...sizeIssues(document, Math.max(flagBytesMax, estimateBytes(held, flagBytesMax))))
+    issues.push(...findNewIssues(issuesOfEdit(definition), () => flagIssues(held)))
   }
   throwInvalid('flag', document.key, issues)
   return definition
@@ -85,7 +85,7 @@ export function parseSegment(namespace: string, body: unknown): SegmentDefinitio
   const document = checkShape(segmentDocumentSchema, body, 'segment')
   const { key, description, included, excluded, if: condition } = document
   const definition: SegmentDefinition = { key, namespace, description, included, excluded, if: condition }
-  const compilation = newCompilation({ ...permissiveResolver, ...noFlagsInSegments })
+  const compilation = createCompilation({ ...permissiveResolver, ...noFlagsInSegments })
   compileSegment(definition, compilation)
   throwInvalid('segment', key, [
     ...namespaceIssues(namespace, document),
@@ -111,7 +111,7 @@ function checkShape<T extends { readonly key: string }>(schema: z.ZodType<T>, se
     if (long) throwInvalid(kind, result.data.key, [long])
     return result.data
   }
-  const faults = illFormed ? [illFormed] : shapeIssues(result?.error)
+  const faults = illFormed ? [illFormed] : toShapeIssues(result?.error)
   const [first] = faults.map(({ path, message }) => `${path} ${message}`)
   throw new FlagsError('MALFORMED', `The ${kind} has the wrong shape: ${first}. Nothing was stored.`, { faults })
 }
@@ -124,15 +124,15 @@ function isShapedLike(held: FlagDefinition, body: unknown): body is FlagDocument
   if (typeof body !== 'object' || body === null || !('key' in body) || body.key !== held.key) return false
   return Object.entries(body).every(([name, value]) => {
     if (value === held[name as keyof FlagDefinition]) return Object.hasOwn(flagDocumentSchema.shape, name)
-    if (name !== 'environments' || !held.environments || !isObject(value)) return hasShapeOf(name, value)
+    if (name !== 'environments' || !held.environments || !isObject(value)) return matchesShape(name, value)
     const { environments } = held
     if (Object.keys(value).length > Math.max(environmentsMax, Object.keys(environments).length)) return false
     // One by one: together they may exceed the limit.
-    return Object.entries(value).every(([key, own]) => own === environments[key] || hasShapeOf(name, { [key]: own }))
+    return Object.entries(value).every(([key, own]) => own === environments[key] || matchesShape(name, { [key]: own }))
   })
 }
 
-function hasShapeOf(name: string, value: unknown): boolean {
+function matchesShape(name: string, value: unknown): boolean {
   const { shape } = flagDocumentSchema
   if (!Object.hasOwn(shape, name)) return false
   // One level is the flag itself.
@@ -153,12 +153,12 @@ function namespaceIssues(namespace: string, document: { readonly namespace?: str
 }
 
 function sizeIssues(document: object, bytesMax: number, advice?: string): InputIssue[] {
-  const bytes = bytesOf(document, bytesMax)
+  const bytes = estimateBytes(document, bytesMax)
   if (bytes <= bytesMax) return []
   return [
     {
       path: '',
-      message: `is ${bytes} bytes of JSON, and at most ${bytesMax} are allowed: ${advice ?? sizeAdvice(document)}`,
+      message: `is ${bytes} bytes of JSON, and at most ${bytesMax} are allowed: ${advice ?? suggestSizeReduction(document)}`,
     },
   ]
 }
@@ -166,7 +166,7 @@ function sizeIssues(document: object, bytesMax: number, advice?: string): InputI
 const splitSegment = 'split it into several segments, and combine them with "any" in another one'
 
 /** Returns a document's JSON size in bytes, or an upper bound if that is already within the limit. */
-function bytesOf(document: object, bytesMax: number): number {
+function estimateBytes(document: object, bytesMax: number): number {
   const most = bytesAtMost(document)
   return most <= bytesMax ? most : new TextEncoder().encode(JSON.stringify(document)).length
 }
@@ -204,14 +204,14 @@ function flagIssues(definition: FlagDefinition): InputIssue[] {
   const environments = [defaultEnvironment, ...Object.keys(definition.environments ?? {})]
   const issues = new Map<string, InputIssue>()
   for (const environment of environments) {
-    const compilation = newCompilation(permissiveResolver, definition.key)
+    const compilation = createCompilation(permissiveResolver, definition.key)
     compileDecision(definition, environment, compilation)
     for (const issue of compilation.faults) issues.set(`${issue.path} ${issue.message}`, issue)
   }
   const ids = ruleIdIssues(definition.rules, 'rules')
   for (const [name, { rules }] of Object.entries(definition.environments ?? {}))
     ids.push(...ruleIdIssues(rules, `${joinPath('environments', name)}.rules`))
-  return [...issues.values(), ...ids, ...comparingIssues(definition), ...valueIssues(definition)]
+  return [...issues.values(), ...ids, ...checkComparisons(definition), ...checkVariationValues(definition)]
 }
 
 function ruleIdIssues(rules: readonly Rule[] = [], at: string): InputIssue[] {

@@ -27,7 +27,7 @@ const partsByProperty: ReadonlyMap<string, Part> = new Map([
 ])
 
 /** Names the largest part of a flag, summed over its environments, and how to shrink it. */
-export function sizeAdvice(flag: object): string {
+export function suggestSizeReduction(flag: object): string {
   const sizes = new Map<Part, number>()
   const count = (part: Part, size: number) => sizes.set(part, (sizes.get(part) ?? 0) + size)
   function visit(value: unknown): void {

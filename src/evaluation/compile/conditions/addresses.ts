@@ -1,8 +1,8 @@
 import ipaddr from 'ipaddr.js'
 import type { Json, Operator } from '../../model/model.ts'
 import type { Compare, Compile } from '../compilation.ts'
-import { reading } from './comparisons.ts'
-import { each } from './operands.ts'
+import { compileParsedComparison } from './comparisons.ts'
+import { mapOperands } from './operands.ts'
 import { not, some } from './operators.ts'
 
 export { ipaddr }
@@ -27,7 +27,7 @@ export function toAddress(value: unknown): ipaddr.IPv4 | ipaddr.IPv6 | undefined
 }
 
 function blocks(values: readonly Json[]): Block[] {
-  return each(values, toBlock, 'an IPv4 or IPv6 address or CIDR block such as 10.0.0.0/8')
+  return mapOperands(values, toBlock, 'an IPv4 or IPv6 address or CIDR block such as 10.0.0.0/8')
 }
 
 function toBlock(value: Json): Block | undefined {
@@ -46,7 +46,7 @@ function toBlock(value: Json): Block | undefined {
 
 function inBlock(values: readonly Json[]): Compare {
   const wanted = blocks(values)
-  return reading(
+  return compileParsedComparison(
     toAddress,
     (address) => wanted.some(([network, bits]) => address.kind() === network.kind() && address.match(network, bits)),
     wanted.length,

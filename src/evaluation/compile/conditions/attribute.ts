@@ -30,14 +30,14 @@ export function compileAttribute(name: string): Read {
 /** Nodes receive the key of a user as text, also if a program has it as a number or an object. */
 function readTargetingKey({ targetingKey }: EvaluationContext): unknown {
   if (typeof targetingKey === 'string') return targetingKey
-  return typeof targetingKey === 'number' ? String(targetingKey) : asSent(targetingKey)
+  return typeof targetingKey === 'number' ? String(targetingKey) : toWireValue(targetingKey)
 }
 
 /**
  * Converts a `bigint`, a String object or a value with `toJSON` to what a request would carry, so that local and remote
  * evaluation agree.
  */
-export function asSent(value: unknown): unknown {
+export function toWireValue(value: unknown): unknown {
   if (typeof value === 'bigint') return String(value)
   if (!isObject(value)) return value
   return typeof value.toJSON === 'function' ? value.toJSON() : value instanceof String ? String(value) : value
@@ -49,12 +49,12 @@ export function compileSubject(
 ): (context: EvaluationContext) => string | undefined {
   if (typeof bucketBy === 'string') {
     const read = compileAttribute(bucketBy)
-    return (context) => subjectText(read(context))
+    return (context) => stringifySubject(read(context))
   }
   const reads = bucketBy.map(compileAttribute)
   return (context) => {
     for (const read of reads) {
-      const subject = subjectText(read(context))
+      const subject = stringifySubject(read(context))
       if (subject !== undefined) return subject
     }
     return undefined
@@ -65,9 +65,9 @@ export function compileSubject(
  * Converts a non-empty string, number or boolean to a subject ID. Rollouts, overrides and segments all use this, so
  * they agree on who a subject is.
  */
-export function subjectText(value: unknown): string | undefined {
+export function stringifySubject(value: unknown): string | undefined {
   if (typeof value === 'string') return value === '' ? undefined : value
-  const sent = asSent(value)
+  const sent = toWireValue(value)
   const isScalar = typeof sent === 'string' || typeof sent === 'number' || typeof sent === 'boolean'
   return isScalar && sent !== '' ? String(sent) : undefined
 }

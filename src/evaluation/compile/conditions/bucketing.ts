@@ -2,7 +2,7 @@ import { murmur32Joined } from '../../../base/hashing/hash.ts'
 import type { Bucketing, ImportedBucketing } from '../../model/model.ts'
 import { bucketsCount } from '../../model/names.ts'
 import { type Bucket, type Buckets, CompileError } from '../compilation.ts'
-import { library } from '../libraries.ts'
+import { requireLibrary } from '../libraries.ts'
 import { compileSubject } from './attribute.ts'
 
 /** Throws CompileError if the bucketing is invalid. */
@@ -11,7 +11,7 @@ export function compileBuckets(bucketing: Bucketing, flagKey: string): Buckets {
   if (algorithm === 'flags') return ownBuckets(bucketing, flagKey)
   if (!hasOneAttribute(bucketing))
     throw new CompileError(`must be one attribute for the algorithm "${algorithm}"`, '.bucketBy')
-  return library('foreign').buckets[algorithm](bucketing, flagKey)
+  return requireLibrary('foreign').buckets[algorithm](bucketing, flagKey)
 }
 
 function hasOneAttribute(bucketing: Bucketing): bucketing is ImportedBucketing {
@@ -28,7 +28,7 @@ function ownBuckets({ bucketBy = 'targetingKey', salt, buckets }: Bucketing, fla
     throw new CompileError(`must have 1 to ${attributesMax} attributes`, '.bucketBy')
   return {
     subject: compileSubject(bucketBy),
-    bucket: bucketOf(salt ?? flagKey),
+    bucket: createBucketer(salt ?? flagKey),
     withoutSubject: 'lastWeight',
     changesAnytime: false,
   }
@@ -38,7 +38,7 @@ function ownBuckets({ bucketBy = 'targetingKey', salt, buckets }: Bucketing, fla
  * murmur3_x86_32(utf8(`{subject}:{salt}`), seed) mod 10,000 (Appleby's MurmurHash3, SMHasher). Seed 0 selects the
  * variation; other seeds make independent decisions about the same subject.
  */
-export function bucketOf(salt: string, seed = 0): Bucket {
+export function createBucketer(salt: string, seed = 0): Bucket {
   const suffix = `:${salt}`
   return (subject) => murmur32Joined(subject, suffix, seed) % bucketsCount
 }

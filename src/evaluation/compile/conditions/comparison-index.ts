@@ -1,7 +1,7 @@
 import type { Condition, EvaluationContext, Json, Operator } from '../../model/model.ts'
 import type { Compare } from '../compilation.ts'
 import { compileAttribute, type Read } from './attribute.ts'
-import { operatorNamed } from './operators.ts'
+import { resolveOperator } from './operators.ts'
 
 type Comparison = Extract<Condition, { readonly attribute: string }>
 
@@ -150,10 +150,10 @@ class LimitIndex {
   }
 
   add(values: readonly Json[], number: number): void {
-    const isWeaker = operatorNamed(this.#weaker)(values, false)
+    const isWeaker = resolveOperator(this.#weaker)(values, false)
     const place = countLeading(this.#limits, (limit) => isWeaker(limit, 0))
     this.#limits.splice(place, 0, values[0] as Json)
-    this.#compares.splice(place, 0, operatorNamed(this.#op)(values, false))
+    this.#compares.splice(place, 0, resolveOperator(this.#op)(values, false))
     this.#numbers.splice(place, 0, number)
   }
 

@@ -3,15 +3,15 @@ import type { Json } from '../../model/model.ts'
 import { parseRelativeTime } from '../../model/relative-time.ts'
 import { type Compare, type Compile, CompileError } from '../compilation.ts'
 import { spendItemSteps } from '../deciding.ts'
-import { asSent } from './attribute.ts'
+import { toWireValue } from './attribute.ts'
 import {
-  counts,
-  each,
   instantKind,
-  instants,
-  numbers,
-  scalars,
-  texts,
+  mapOperands,
+  readInstants,
+  readNumbers,
+  readScalars,
+  readSizes,
+  readTexts,
   toBoolean,
   toExactNumber,
   toInstant,
@@ -27,11 +27,11 @@ import { searchSteps } from './steps.ts'
 /** Tests the items of a list. Returns false for other values. `stepsAnItem` is the cost per item. */
 function anyItem(actual: unknown, holds: (item: unknown) => boolean, stepsAnItem: number): boolean {
   if (!Array.isArray(actual)) {
-    const sent = asSent(actual)
+    const sent = toWireValue(actual)
     return sent !== actual && holds(sent)
   }
   spendItemSteps(actual.length * stepsAnItem)
-  for (const item of actual) if (holds(asSent(item))) return true
+  for (const item of actual) if (holds(toWireValue(item))) return true
   return false
 }
 
@@ -46,7 +46,7 @@ export function any<Actual, Value>(
 }
 
 export function equal(values: readonly Json[], caseInsensitive: boolean): Compare {
-  const wanted = scalars(values)
+  const wanted = readScalars(values)
   if (!caseInsensitive && wanted.every((value) => typeof value === 'string')) return equalsText(wanted)
   const one = equalsAny(wanted, caseInsensitive)
   const other = (actual: unknown) => one(actual) || anyItem(actual, one, 1)
@@ -85,29 +85,29 @@ function fold(value: unknown): unknown {
   return typeof value === 'string' ? value.toLowerCase() : value
 }
 
-/** `stepsAValue` is the cost of a comparison. */
-export function textual(holds: (actual: string, value: string) => boolean, stepsAValue = 1): Compile {
+/** `stepsPerValue` is the cost of a comparison. */
+export function compileTextComparison(holds: (actual: string, value: string) => boolean, stepsPerValue = 1): Compile {
   return (values, caseInsensitive) => {
-    const wanted = texts(values)
-    const steps = wanted.length * stepsAValue
-    if (!caseInsensitive) return ofTexts(any(wanted, holds), steps)
+    const wanted = readTexts(values)
+    const steps = wanted.length * stepsPerValue
+    if (!caseInsensitive) return compileTextTest(any(wanted, holds), steps)
     const folded = any(
       wanted.map((value) => value.toLowerCase()),
       holds,
     )
-    return ofTexts((actual) => folded(actual.toLowerCase()), steps)
+    return compileTextTest((actual) => folded(actual.toLowerCase()), steps)
   }
 }
 
-export const containing: Compile = textual((actual, value) => actual.includes(value), searchSteps)
+export const containing: Compile = compileTextComparison((actual, value) => actual.includes(value), searchSteps)
 
-export function ofTexts(holds: (text: string) => boolean, steps: number): Compare {
+export function compileTextTest(holds: (text: string) => boolean, steps: number): Compare {
   const one = (actual: unknown) => typeof actual === 'string' && holds(actual)
   return (actual) => (typeof actual === 'string' ? holds(actual) : anyItem(actual, one, steps))
 }
 
 /** Compares the result of `read`. Undefined means the wrong type. `steps` is the cost of a comparison. */
-export function reading<Actual>(
+export function compileParsedComparison<Actual>(
   read: (value: unknown) => Actual | undefined,
   holds: (actual: Actual) => boolean,
   steps: number,
@@ -122,31 +122,32 @@ export function reading<Actual>(
   }
 }
 
-export function numeric(holds: (actual: number, value: number) => boolean): Compile {
-  return (values) => reading(toNumber, any(numbers(values), holds), values.length)
+export function compileNumberComparison(holds: (actual: number, value: number) => boolean): Compile {
+  return (values) => compileParsedComparison(toNumber, any(readNumbers(values), holds), values.length)
 }
 
 /** Includes both ends. */
 export function between(values: readonly Json[]): Compare {
-  const [low, high] = numbers(values) as [number, number]
+  const [low, high] = readNumbers(values) as [number, number]
   if (low > high) throw new CompileError('must have the lower limit first', '.values')
-  return reading(toNumber, (number) => number >= low && number <= high, 1)
+  return compileParsedComparison(toNumber, (number) => number >= low && number <= high, 1)
 }
 
 /** `values` are the divisor and the remainder. The remainder is never negative. */
 export function modulo(values: readonly Json[]): Compare {
-  const [divisor, remainder] = numbers(values) as [number, number]
+  const [divisor, remainder] = readNumbers(values) as [number, number]
   if (divisor <= 0) throw new CompileError('must be a divisor greater than 0', '.values[0]')
   if (remainder < 0 || remainder >= divisor)
     throw new CompileError('must be a remainder from 0 to below the divisor', '.values[1]')
-  return reading(toNumber, (number) => ((number % divisor) + divisor) % divisor === remainder, 1)
+  return compileParsedComparison(toNumber, (number) => ((number % divisor) + divisor) % divisor === remainder, 1)
 }
 
-export function temporal(holds: (actual: number, value: number) => boolean): Compile {
+export function compileTimeComparison(holds: (actual: number, value: number) => boolean): Compile {
   return (values) => {
     const relative = values.map(parseRelativeTime)
-    if (relative.every((ms) => ms === undefined)) return reading(toInstant, any(instants(values), holds), values.length)
-    const wanted = each(values, toMoment, instantKind)
+    if (relative.every((ms) => ms === undefined))
+      return compileParsedComparison(toInstant, any(readInstants(values), holds), values.length)
+    const wanted = mapOperands(values, toMoment, instantKind)
     const one = (actual: unknown, nowMs: number) => {
       const atMs = toInstant(actual)
       return atMs !== undefined && wanted.some(({ ms, isRelative }) => holds(atMs, isRelative ? nowMs + ms : ms))
@@ -164,9 +165,9 @@ function toMoment(value: Json): { readonly ms: number; readonly isRelative: bool
 // --- lists and whole values
 
 /** A single value counts as a list with one item, because query strings do not distinguish the two. */
-function itemsOf(actual: unknown): readonly unknown[] | undefined {
+function toItems(actual: unknown): readonly unknown[] | undefined {
   if (Array.isArray(actual)) return actual
-  const sent = asSent(actual)
+  const sent = toWireValue(actual)
   return sent === undefined || typeof sent === 'object' ? undefined : [sent]
 }
 
@@ -174,14 +175,14 @@ export function arrayContains(
   holds: (has: (value: unknown) => boolean, wanted: readonly unknown[]) => boolean,
 ): Compile {
   return (values, caseInsensitive) => {
-    const wanted = caseInsensitive ? scalars(values).map(fold) : scalars(values)
+    const wanted = caseInsensitive ? readScalars(values).map(fold) : readScalars(values)
     const typed = wanted.some((value) => typeof value !== 'string')
     return (actual) => {
-      const items = itemsOf(actual)
+      const items = toItems(actual)
       if (!items) return false
       spendItemSteps(items.length)
       // A copy of each list would slow down the usual ones.
-      const sent = items.some(isConverted) ? items.map(asSent) : items
+      const sent = items.some(isConverted) ? items.map(toWireValue) : items
       const compared = caseInsensitive ? sent.map(fold) : sent
       // Up to four searches take less time than building a set.
       if (!typed && wanted.length <= 4) return holds((value) => compared.includes(value), wanted)
@@ -204,11 +205,11 @@ function addReadings(held: Set<unknown>, items: readonly unknown[]): void {
   for (const item of items) held.add(toExactNumber(item)).add(toBoolean(item))
 }
 
-export function sized(holds: (size: number, value: number) => boolean): Compile {
+export function compileSizeComparison(holds: (size: number, value: number) => boolean): Compile {
   return (values) => {
-    const holdsAny = any(counts(values), holds)
+    const holdsAny = any(readSizes(values), holds)
     return (actual) => {
-      const items = itemsOf(actual)
+      const items = toItems(actual)
       return items !== undefined && holdsAny(items.length)
     }
   }
@@ -218,7 +219,9 @@ export function sized(holds: (size: number, value: number) => boolean): Compile 
  * Compares whole values: objects with the same properties in any order, lists with the same items in the same order.
  */
 export function sameJson(values: readonly Json[]): Compare {
-  const tests = each(values, (value) => (value === null ? undefined : value), 'a value other than null').map(jsonTest)
+  const tests = mapOperands(values, (value) => (value === null ? undefined : value), 'a value other than null').map(
+    jsonTest,
+  )
   return (actual) => tests.some((test) => test(actual))
 }
 
@@ -249,6 +252,6 @@ const types: ReadonlyMap<Json, (actual: unknown) => boolean> = new Map([
 ])
 
 export function ofType(values: readonly Json[]): Compare {
-  const tests = each(values, (value) => types.get(value), `one of ${[...types.keys()].join(', ')}`)
+  const tests = mapOperands(values, (value) => types.get(value), `one of ${[...types.keys()].join(', ')}`)
   return (actual) => tests.some((test) => test(actual))
 }

@@ -4,20 +4,20 @@ import {
   type Compilation,
   CompileError,
   compilePart,
+  createFailingPart,
   EvaluationError,
-  faultyPart,
+  internPath,
   noteClock,
   noteReference,
-  sharedPath,
   type Test,
 } from '../compilation.ts'
-import { library } from '../libraries.ts'
+import { requireLibrary } from '../libraries.ts'
 import { compileAttribute } from './attribute.ts'
 import { compileBuckets } from './bucketing.ts'
-import { itemsIn, testItems } from './items.ts'
-import { mismatch } from './mismatch.ts'
-import { operatorNamed, readsClock } from './operators.ts'
-import { conditionSteps } from './steps.ts'
+import { testItems, toItems } from './items.ts'
+import { explainMismatch } from './mismatch.ts'
+import { readsClock, resolveOperator } from './operators.ts'
+import { countConditionSteps } from './steps.ts'
 
 /** Each kind of condition has one unique property. */
 type ConditionKind =
@@ -62,28 +62,33 @@ const notOfItems: ReadonlySet<ConditionKind> = new Set(['segment', 'flag', 'buck
 /** Compiles a condition at the path `at`. Never throws. Invalid parts return PARSE_ERROR. */
 export function compileCondition(condition: Condition, at: string, compilation: Compilation, depth = 1): Test {
   compilation.conditions++
-  if (depth > conditionDepthMax) return faultyPart(compilation, at, `nests deeper than ${conditionDepthMax} levels`)
+  if (depth > conditionDepthMax)
+    return createFailingPart(compilation, at, `nests deeper than ${conditionDepthMax} levels`)
   if (compilation.conditions > conditionsMax)
-    return faultyPart(compilation, at, `exceeds the limit of ${conditionsMax} conditions per flag`)
+    return createFailingPart(compilation, at, `exceeds the limit of ${conditionsMax} conditions per flag`)
   const kind = kindNames.find((name) => name in condition)
-  if (!kind) return faultyPart(compilation, at, `must have one of the properties ${kindNames.join(', ')}`)
+  if (!kind) return createFailingPart(compilation, at, `must have one of the properties ${kindNames.join(', ')}`)
   if (compilation.inItem && notOfItems.has(kind))
-    return faultyPart(compilation, `${at}.${kind}`, 'cannot be used within a condition on list items: move it outside')
+    return createFailingPart(
+      compilation,
+      `${at}.${kind}`,
+      'cannot be used within a condition on list items: move it outside',
+    )
   // TypeScript cannot infer that the function accepts this kind of condition.
   const compile = kinds[kind] as (condition: Condition, at: string, compilation: Compilation, depth: number) => Test
-  return compilePart(compilation, at, () => compile(condition, sharedPath(at), compilation, depth))
+  return compilePart(compilation, at, () => compile(condition, internPath(at), compilation, depth))
 }
 
 function compileComparison(condition: ConditionOf<'attribute'>, at: string, compilation: Compilation): Test {
   const { attribute, op, values = [], caseInsensitive = false } = condition
   const read = compileAttribute(attribute)
-  const compare = operatorNamed(op)(values, caseInsensitive)
+  const compare = resolveOperator(op)(values, caseInsensitive)
   noteClock(compilation, { changesAnytime: readsClock(op, values) })
   return (context, nowMs, trace) => {
     const actual = read(context)
     const outcome = compare(actual, nowMs)
     if (trace) {
-      const details = mismatch(op, values, actual)
+      const details = explainMismatch(op, values, actual)
       trace.push({ kind: 'condition', at, subject: attribute, op, actual, expected: values, outcome, details })
     }
     return outcome
@@ -138,10 +143,10 @@ function compileItems(
   compilation.inItem = true
   const test = compileCondition(condition, `${at}.if`, compilation, depth + 1)
   compilation.inItem = outer
-  const holds = testItems(kind, test, conditionSteps(condition))
+  const holds = testItems(kind, test, countConditionSteps(condition))
   return (context, nowMs, trace) => {
     const actual = read(context)
-    const items = itemsIn(actual)
+    const items = toItems(actual)
     const outcome = holds(items, nowMs)
     if (trace) {
       const details = items.length > 0 ? undefined : 'the list is empty and counts as a missing attribute'
@@ -199,7 +204,7 @@ function compileBucketCondition(
 }
 
 function compileDuring({ during }: ConditionOf<'during'>, at: string, compilation: Compilation): Test {
-  const holds = library('timeWindows').compileWindow(during, '.during')
+  const holds = requireLibrary('timeWindows').compileWindow(during, '.during')
   noteClock(compilation, { changesAnytime: true })
   return (_context, nowMs, trace) => {
     const outcome = holds(nowMs)
@@ -209,7 +214,7 @@ function compileDuring({ during }: ConditionOf<'during'>, at: string, compilatio
 }
 
 function compileExpression({ jsonLogic }: ConditionOf<'jsonLogic'>, at: string, compilation: Compilation): Test {
-  const { holds } = library('jsonLogic').compile(jsonLogic, `${at}.jsonLogic`, compilation)
+  const { holds } = requireLibrary('jsonLogic').compile(jsonLogic, `${at}.jsonLogic`, compilation)
   return (context, nowMs, trace) => {
     const outcome = holds(context, nowMs)
     if (trace) trace.push({ kind: 'condition', at, op: 'jsonLogic', expected: jsonLogic, outcome })

@@ -1,4 +1,4 @@
-import { library } from '../libraries.ts'
+import { requireLibrary } from '../libraries.ts'
 
 const encoder = new TextEncoder()
 
@@ -11,7 +11,7 @@ export type HideId = ((id: string) => string) | undefined
  */
 export function compileHideId(salt: string | undefined): HideId {
   if (salt === undefined) return undefined
-  const sha256 = library('sha256')
+  const sha256 = requireLibrary('sha256')
   // Caches the last id, because a page evaluates one subject repeatedly, and hashing takes longer than everything else.
   let lastId = ''
   let lastHash = ''

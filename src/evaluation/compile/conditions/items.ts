@@ -4,7 +4,7 @@ import type { Test } from '../compilation.ts'
 import { spendItemSteps } from '../deciding.ts'
 
 /** Returns the items of a list. A single value is a list with one item, a missing attribute an empty list. */
-export function itemsIn(actual: unknown): readonly unknown[] {
+export function toItems(actual: unknown): readonly unknown[] {
   if (Array.isArray(actual)) return actual
   return actual === undefined || actual === null ? [] : [actual]
 }
@@ -14,7 +14,7 @@ export function itemsIn(actual: unknown): readonly unknown[] {
  * "orders", "if": {"attribute": "price", …}}` tests a price, and `{"some": "tags", "if": {"attribute": "item", …}}` a
  * tag.
  */
-function contextOf(item: unknown): EvaluationContext {
+function toItemContext(item: unknown): EvaluationContext {
   return isObject(item) ? item : { item }
 }
 
@@ -27,7 +27,7 @@ export function testItems(
   const enough = kind === 'some'
   return (items, nowMs) => {
     spendItemSteps(items.length * stepsAnItem)
-    for (const item of items) if (test(contextOf(item), nowMs, undefined) === enough) return enough
+    for (const item of items) if (test(toItemContext(item), nowMs, undefined) === enough) return enough
     return !enough && items.length > 0
   }
 }

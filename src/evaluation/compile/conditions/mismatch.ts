@@ -1,6 +1,6 @@
 import type { Json, Operator } from '../../model/model.ts'
 import { isInSeconds } from '../../model/relative-time.ts'
-import { library } from '../libraries.ts'
+import { requireLibrary } from '../libraries.ts'
 import { toBoolean, toInstant, toNumber } from './operands.ts'
 
 /** The type that an operator accepts. */
@@ -17,11 +17,11 @@ const instant: Comparable = {
 }
 const version: Comparable = {
   name: 'semantic version',
-  reads: (value) => library('semver').toSemver(value) !== undefined,
+  reads: (value) => requireLibrary('semver').toSemver(value) !== undefined,
 }
 const address: Comparable = {
   name: 'IPv4 or IPv6 address',
-  reads: (value) => library('ipaddr').toAddress(value) !== undefined,
+  reads: (value) => requireLibrary('ipaddr').toAddress(value) !== undefined,
 }
 const boolean: Comparable = { name: 'boolean', reads: (value) => toBoolean(value) !== undefined }
 const scalar: Comparable = { name: 'text, number or boolean', reads: (value) => typeof value !== 'object' }
@@ -50,7 +50,7 @@ const takesAnything: ReadonlySet<Operator> = new Set(['exists', 'notExists'])
 const shownMax = 60
 
 /** Explains why an operator cannot compare an attribute, for traces. Returns undefined if it can. */
-export function mismatch(op: Operator, values: readonly Json[], actual: unknown): string | undefined {
+export function explainMismatch(op: Operator, values: readonly Json[], actual: unknown): string | undefined {
   if (takesAnything.has(op)) return undefined
   if (actual === undefined || actual === null) return 'the attribute is missing'
   const wanted = equalities.has(op) ? ofTypes(values) : comparables.get(op)

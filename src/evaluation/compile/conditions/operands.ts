@@ -43,7 +43,7 @@ export function toInstant(value: unknown): number | undefined {
 // --- reading values of rules: CompileError for the wrong type
 
 /** Maps each value and reports the index of an invalid one. */
-export function each<Operand>(
+export function mapOperands<Operand>(
   values: readonly Json[],
   read: (value: Json) => Operand | undefined,
   wanted: string,
@@ -55,27 +55,31 @@ export function each<Operand>(
   })
 }
 
-export function scalars(values: readonly Json[]): (string | number | boolean)[] {
-  return each(values, (value) => (typeof value === 'object' ? undefined : value), 'a string, a number or a boolean')
+export function readScalars(values: readonly Json[]): (string | number | boolean)[] {
+  return mapOperands(
+    values,
+    (value) => (typeof value === 'object' ? undefined : value),
+    'a string, a number or a boolean',
+  )
 }
 
-export function texts(values: readonly Json[]): string[] {
-  return each(values, (value) => (typeof value === 'string' ? value : undefined), 'a string')
+export function readTexts(values: readonly Json[]): string[] {
+  return mapOperands(values, (value) => (typeof value === 'string' ? value : undefined), 'a string')
 }
 
-export function numbers(values: readonly Json[]): number[] {
-  return each(values, toNumber, 'a number')
+export function readNumbers(values: readonly Json[]): number[] {
+  return mapOperands(values, toNumber, 'a number')
 }
 
 /** Reads list sizes. */
-export function counts(values: readonly Json[]): number[] {
+export function readSizes(values: readonly Json[]): number[] {
   const toCount = (value: Json) => (Number.isInteger(value) && (value as number) >= 0 ? (value as number) : undefined)
-  return each(values, toCount, 'a whole number from 0')
+  return mapOperands(values, toCount, 'a whole number from 0')
 }
 
 /** The values of `before` and `after`, for error messages. */
 export const instantKind = 'a valid RFC 3339 date-time, epoch milliseconds, or a relative time such as -30d'
 
-export function instants(values: readonly Json[]): number[] {
-  return each(values, toInstant, instantKind)
+export function readInstants(values: readonly Json[]): number[] {
+  return mapOperands(values, toInstant, instantKind)
 }

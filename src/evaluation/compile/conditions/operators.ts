@@ -2,19 +2,19 @@ import type { Json, Operator, VendorOperator } from '../../model/model.ts'
 import { unleashClockOperators } from '../../model/names.ts'
 import { isRelative } from '../../model/relative-time.ts'
 import { type Compile, CompileError } from '../compilation.ts'
-import { type Libraries, library, type PackageName, packageOf } from '../libraries.ts'
+import { findOperatorPackage, type Libraries, type PackageName, requireLibrary } from '../libraries.ts'
 import {
   arrayContains,
   between,
+  compileNumberComparison,
+  compileSizeComparison,
+  compileTextComparison,
+  compileTimeComparison,
   containing,
   equal,
   modulo,
-  numeric,
   ofType,
   sameJson,
-  sized,
-  temporal,
-  textual,
 } from './comparisons.ts'
 
 type OperatorOfPackage = { [Name in PackageName]: keyof Libraries[Name]['operators'] }[PackageName]
@@ -32,35 +32,35 @@ export const operators: Readonly<Record<Exclude<Operator, VendorOperator | Opera
   notIn: not(some(equal)),
   contains: some(containing),
   notContains: not(some(containing)),
-  startsWith: some(textual((actual, value) => actual.startsWith(value))),
-  endsWith: some(textual((actual, value) => actual.endsWith(value))),
-  lt: some(numeric((actual, value) => actual < value)),
-  lte: some(numeric((actual, value) => actual <= value)),
-  gt: some(numeric((actual, value) => actual > value)),
-  gte: some(numeric((actual, value) => actual >= value)),
+  startsWith: some(compileTextComparison((actual, value) => actual.startsWith(value))),
+  endsWith: some(compileTextComparison((actual, value) => actual.endsWith(value))),
+  lt: some(compileNumberComparison((actual, value) => actual < value)),
+  lte: some(compileNumberComparison((actual, value) => actual <= value)),
+  gt: some(compileNumberComparison((actual, value) => actual > value)),
+  gte: some(compileNumberComparison((actual, value) => actual >= value)),
   between: exactly(2, between),
-  before: some(temporal((actual, value) => actual < value)),
-  after: some(temporal((actual, value) => actual > value)),
+  before: some(compileTimeComparison((actual, value) => actual < value)),
+  after: some(compileTimeComparison((actual, value) => actual > value)),
   exists: none(() => (actual) => actual !== undefined && actual !== null),
   notExists: none(() => (actual) => actual === undefined || actual === null),
   modulo: exactly(2, modulo),
   arrayContainsAny: some(arrayContains((has, wanted) => wanted.some(has))),
   arrayContainsAll: some(arrayContains((has, wanted) => wanted.every(has))),
-  textLt: some(textual((actual, value) => actual < value)),
-  textLte: some(textual((actual, value) => actual <= value)),
-  textGt: some(textual((actual, value) => actual > value)),
-  textGte: some(textual((actual, value) => actual >= value)),
-  sizeEq: some(sized((size, value) => size === value)),
-  sizeGt: some(sized((size, value) => size > value)),
-  sizeLt: some(sized((size, value) => size < value)),
+  textLt: some(compileTextComparison((actual, value) => actual < value)),
+  textLte: some(compileTextComparison((actual, value) => actual <= value)),
+  textGt: some(compileTextComparison((actual, value) => actual > value)),
+  textGte: some(compileTextComparison((actual, value) => actual >= value)),
+  sizeEq: some(compileSizeComparison((size, value) => size === value)),
+  sizeGt: some(compileSizeComparison((size, value) => size > value)),
+  sizeLt: some(compileSizeComparison((size, value) => size < value)),
   eqJson: some(sameJson),
   typeIs: some(ofType),
 }
 
 /** Throws CompileError for an unknown operator. */
-export function operatorNamed(op: Operator): Compile {
-  const name = op.includes(':') ? 'foreign' : packageOf(op)
-  const known: Readonly<Partial<Record<Operator, Compile>>> = name ? library(name).operators : operators
+export function resolveOperator(op: Operator): Compile {
+  const name = op.includes(':') ? 'foreign' : findOperatorPackage(op)
+  const known: Readonly<Partial<Record<Operator, Compile>>> = name ? requireLibrary(name).operators : operators
   const compile = Object.hasOwn(known, op) ? known[op] : undefined
   if (!compile) throw new CompileError(`"${op}" is not an operator`, '.op')
   return compile
@@ -88,12 +88,12 @@ function none(compile: Compile): Compile {
 }
 
 function checked(
-  issueOf: (values: readonly Json[]) => string,
+  findIssue: (values: readonly Json[]) => string,
   compile: Compile,
   cause?: CompileError['cause'],
 ): Compile {
   return (values, caseInsensitive) => {
-    const issue = issueOf(values)
+    const issue = findIssue(values)
     if (issue !== '') throw new CompileError(issue, '.values', cause)
     return compile(values, caseInsensitive)
   }

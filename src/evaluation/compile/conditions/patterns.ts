@@ -1,7 +1,7 @@
 import type { Json, Operator } from '../../model/model.ts'
 import { type Compare, type Compile, CompileError } from '../compilation.ts'
-import { any, ofTexts } from './comparisons.ts'
-import { texts } from './operands.ts'
+import { any, compileTextTest } from './comparisons.ts'
+import { readTexts } from './operands.ts'
 import { some } from './operators.ts'
 import { type Pattern, patternPool } from './pattern-pool.ts'
 import { patternSteps } from './steps.ts'
@@ -15,14 +15,14 @@ export const operators = {
 
 function matching(values: readonly Json[], caseInsensitive: boolean): Compare {
   const wanted = patterns(values, caseInsensitive)
-  return ofTexts(
+  return compileTextTest(
     any(wanted, (actual: string, pattern) => pattern.test(actual)),
     wanted.length * patternSteps,
   )
 }
 
 function patterns(values: readonly Json[], caseInsensitive: boolean): Pattern[] {
-  return texts(values).map((source, index) => {
+  return readTexts(values).map((source, index) => {
     try {
       return patternPool.compile(source, caseInsensitive)
     } catch (error) {

@@ -30,8 +30,8 @@ const entriesMax = 10_000
 const equalities: ReadonlySet<Operator> = new Set(['eq', 'in', 'flagd:in'])
 
 /** Returns the gate of a valid condition, or undefined if it does not begin with an equality. */
-export function gateOf(condition: Condition): Gate | undefined {
-  if ('all' in condition) return condition.all[0] && gateOf(condition.all[0])
+export function findGate(condition: Condition): Gate | undefined {
+  if ('all' in condition) return condition.all[0] && findGate(condition.all[0])
   if (!('attribute' in condition) || !equalities.has(condition.op) || condition.caseInsensitive) return undefined
   return { attribute: condition.attribute, values: condition.values ?? [] }
 }

@@ -1,9 +1,9 @@
 import type { SegmentDefinition } from '../../model/model.ts'
-import { Chains, reachableFrom, segmentReferences } from '../../model/references.ts'
-import { type Compilation, newCompilation, type Resolver, type SegmentTest, type Test } from '../compilation.ts'
+import { collectSegmentReferences, findReachable, ReferenceChains } from '../../model/references.ts'
+import { type Compilation, createCompilation, type Resolver, type SegmentTest, type Test } from '../compilation.ts'
 import { decideOnce } from '../deciding.ts'
-import { testWhole } from '../explain/whole-trace.ts'
-import { compileAttribute, subjectText } from './attribute.ts'
+import { testWholeSegment } from '../explain/whole-trace.ts'
+import { compileAttribute, stringifySubject } from './attribute.ts'
 import { compileCondition } from './conditions.ts'
 import { compileHideId } from './hidden-ids.ts'
 
@@ -44,14 +44,14 @@ export class SegmentTests {
   }
 
   /** Returns the issue of a segment, or ''. */
-  faultOf(key: string): string {
+  findFault(key: string): string {
     const compiled = this.#find(key)
     return typeof compiled === 'string' ? compiled : compiled.fault
   }
 
   /** Returns these segments and all segments that they refer to, directly or indirectly. */
   behind(keys: Iterable<string>): ReadonlySet<string> {
-    return reachableFrom(keys, this.#named)
+    return findReachable(keys, this.#named)
   }
 
   changed(key: string): void {
@@ -63,10 +63,10 @@ export class SegmentTests {
 
   readonly #named = (key: string): Iterable<string> => {
     const segment = this.#source(key)?.segment
-    return segment ? segmentReferences(segment).segments.keys() : []
+    return segment ? collectSegmentReferences(segment).segments.keys() : []
   }
 
-  readonly #chains = new Chains(this.#named)
+  readonly #chains = new ReferenceChains(this.#named)
 
   readonly #resolver: Resolver = { ...noFlagsInSegments, segment: (key) => this.find(key) }
 
@@ -86,7 +86,7 @@ export class SegmentTests {
       if (dependents) dependents.add(key)
       else this.#dependents.set(named, new Set([key]))
     }
-    const compilation = newCompilation(this.#resolver)
+    const compilation = createCompilation(this.#resolver)
     const test = decideOnce(compileSegment(segment, compilation, `segment:${key}.`))
     const { changesAnytime } = compilation
     const compiled = {
@@ -110,7 +110,7 @@ export function compileSegment(segment: SegmentDefinition, compilation: Compilat
   const hide = compileHideId(segment.idSalt)
   const test = segment.if ? compileCondition(segment.if, `${at}if`, compilation) : undefined
   return (context, nowMs, trace) => {
-    const subject = subjectText(readTargetingKey(context))
+    const subject = stringifySubject(readTargetingKey(context))
     if (subject !== undefined) {
       const id = hide ? hide(segment.idsIgnoreCase ? subject.toLowerCase() : subject) : subject
       const listed = excluded.has(id) ? 'excluded' : included.has(id) ? 'included' : undefined
@@ -121,7 +121,7 @@ export function compileSegment(segment: SegmentDefinition, compilation: Compilat
       }
     }
     if (!test) return false
-    if (trace) return testWhole(segment, at, (steps) => test(context, nowMs, steps), trace)
+    if (trace) return testWholeSegment(segment, at, (steps) => test(context, nowMs, steps), trace)
     return test(context, nowMs, trace)
   }
 }

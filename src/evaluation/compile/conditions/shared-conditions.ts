@@ -1,11 +1,11 @@
 import { BoundedCache } from '../../../base/cache/bounded-cache.ts'
 import { conditionsMax } from '../../../base/limits.ts'
 import type { Condition } from '../../model/model.ts'
-import { conditionsOf } from '../../model/walk-conditions.ts'
-import { type Compilation, newCompilation, noteClock, permissiveResolver, type Test } from '../compilation.ts'
-import { keepOutcome } from '../deciding.ts'
+import { walkConditions } from '../../model/walk-conditions.ts'
+import { type Compilation, createCompilation, noteClock, permissiveResolver, type Test } from '../compilation.ts'
+import { cacheOutcome } from '../deciding.ts'
 import { compileCondition } from './conditions.ts'
-import { type Gate, gateOf } from './rule-index.ts'
+import { findGate, type Gate } from './rule-index.ts'
 
 /** The compiled condition of a rule. */
 export interface CompiledCondition {
@@ -47,12 +47,12 @@ export function compileSharedCondition(condition: Condition, at: string, compila
   const issuesBefore = compilation.faults.length
   const test = compileCondition(condition, at, compilation)
   const isValid = compilation.faults.length === issuesBefore
-  return { test, shared: test, gate: isValid ? gateOf(condition) : undefined }
+  return { test, shared: test, gate: isValid ? findGate(condition) : undefined }
 }
 
 /** Returns undefined for conditions that are long or invalid, or that need more than the context. */
 function findKnown(condition: Condition, at: string): KnownCondition | undefined {
-  for (const one of conditionsOf({ if: condition })) {
+  for (const one of walkConditions({ if: condition })) {
     if ('segment' in one || 'flag' in one || 'bucket' in one || 'jsonLogic' in one) return undefined
   }
   const text = JSON.stringify(condition)
@@ -60,12 +60,12 @@ function findKnown(condition: Condition, at: string): KnownCondition | undefined
   const place = `${at} ${text}`
   const held = known.get(place)
   if (held) return held
-  const alone = newCompilation(permissiveResolver)
+  const alone = createCompilation(permissiveResolver)
   const test = compileCondition(condition, at, alone)
   if (alone.faults.length > 0) return undefined
-  const shared = sharedTests.get(text) ?? keepOutcome(test)
+  const shared = sharedTests.get(text) ?? cacheOutcome(test)
   const { conditions, changesAnytime } = alone
-  const compiled = { test, shared, gate: gateOf(condition), conditions, changesAnytime }
+  const compiled = { test, shared, gate: findGate(condition), conditions, changesAnytime }
   sharedTests.set(text, shared)
   known.set(place, compiled)
   return compiled

@@ -3,8 +3,8 @@ import type SemVer from 'semver/classes/semver.js'
 import parse from 'semver/functions/parse.js'
 import type { Json, Operator } from '../../model/model.ts'
 import type { Compare, Compile } from '../compilation.ts'
-import { any, reading } from './comparisons.ts'
-import { each } from './operands.ts'
+import { any, compileParsedComparison } from './comparisons.ts'
+import { mapOperands } from './operands.ts'
 import { not, some } from './operators.ts'
 
 export { parse }
@@ -39,12 +39,12 @@ function parseLeniently(value: string): SemVer | undefined {
   return major === undefined ? undefined : (parse(`${major}.${minor}.${patch}${rest}`) ?? undefined)
 }
 
-export function semvers(values: readonly Json[]): SemVer[] {
-  return each(values, toSemver, 'a semantic version such as 1.2.3')
+export function readVersions(values: readonly Json[]): SemVer[] {
+  return mapOperands(values, toSemver, 'a semantic version such as 1.2.3')
 }
 
 function ranges(values: readonly Json[]): Range[] {
-  return each(values, toRange, 'a range of semantic versions such as ^1.2.3 or >=1.0.0 <2.0.0')
+  return mapOperands(values, toRange, 'a range of semantic versions such as ^1.2.3 or >=1.0.0 <2.0.0')
 }
 
 function toRange(value: Json): Range | undefined {
@@ -58,12 +58,12 @@ function toRange(value: Json): Range | undefined {
 
 function versioned(holds: (order: -1 | 0 | 1) => boolean): Compile {
   return (values) => {
-    const holdsAny = any(semvers(values), (actual: SemVer, value) => holds(actual.compare(value)))
-    return reading(toSemver, holdsAny, values.length)
+    const holdsAny = any(readVersions(values), (actual: SemVer, value) => holds(actual.compare(value)))
+    return compileParsedComparison(toSemver, holdsAny, values.length)
   }
 }
 
 function inRange(values: readonly Json[]): Compare {
   const holdsAny = any(ranges(values), (actual: SemVer, range) => range.test(actual))
-  return reading(toSemver, holdsAny, values.length)
+  return compileParsedComparison(toSemver, holdsAny, values.length)
 }

@@ -4,7 +4,7 @@ import type { Step } from './trace.ts'
 const combining: ReadonlySet<string> = new Set(['rule', 'all', 'any', 'not'])
 
 /** Shortens a trace: a rule that did not match keeps only its first failing condition. All other steps remain. */
-export function decisiveSteps(steps: readonly Step[]): readonly Step[] {
+export function pickDecisiveSteps(steps: readonly Step[]): readonly Step[] {
   const failed = steps.flatMap(({ kind, at, outcome }) => (kind === 'rule' && outcome !== true ? [at] : []))
   const shown = new Set<string>()
   return steps.filter((step) => {

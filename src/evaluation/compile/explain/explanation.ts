@@ -15,7 +15,7 @@ export interface Explanation {
 }
 
 /** Evaluates a flag and returns every decision. Never throws. */
-export function explanationOf(flag: TracedFlag, context: EvaluationContext, nowMs: number): Explanation {
+export function explainEvaluation(flag: TracedFlag, context: EvaluationContext, nowMs: number): Explanation {
   const steps: Step[] = [{ kind: 'switch', at: 'enabled', outcome: flag.isOn(nowMs) }]
   const evaluation = flag.evaluate(context, nowMs, undefined, steps)
   return { evaluation, steps: shownSteps(steps) }

@@ -1,18 +1,18 @@
 import type { SegmentDefinition } from '../../model/model.ts'
-import { partKeysOf } from '../../model/part-keys.ts'
+import { readPartKeys } from '../../model/part-keys.ts'
 import type { Step, Trace } from './trace.ts'
 
 /**
  * Tests a segment's condition. A segment that is stored in parts is traced as one, because users never see the parts.
  * `whole` is the segment's path.
  */
-export function testWhole(
+export function testWholeSegment(
   segment: SegmentDefinition,
   whole: string,
   test: (trace: Trace) => boolean,
   trace: Trace,
 ): boolean {
-  const parts = partKeysOf(segment)
+  const parts = readPartKeys(segment)
   if (parts.length === 0) return test(trace)
   const included = new Set(parts.map((part) => `segment:${part}.included`))
   /** The condition of the segment itself follows the parts. */

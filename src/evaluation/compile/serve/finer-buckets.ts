@@ -1,7 +1,7 @@
 import type { FlagDefinition, Serve, Targeting } from '../../model/model.ts'
 import { bucketsCount } from '../../model/names.ts'
 import { sameJson } from '../../model/values/same-json.ts'
-import { bucketOfPart } from '../vendors/parts.ts'
+import { partToBucket } from '../vendors/parts.ts'
 
 /**
  * Removes `buckets` from edited flagd rollouts whose new weights need a finer resolution. An imported rollout may have
@@ -9,8 +9,8 @@ import { bucketOfPart } from '../vendors/parts.ts'
  * them.
  */
 export function withFinerBuckets(flag: FlagDefinition, held: FlagDefinition): FlagDefinition {
-  if (!holdersIn(flag).some((holder) => servesOf(holder).some(isTooCoarse))) return flag
-  const known = holdersIn(held).flatMap(servesOf)
+  if (!listTargetings(flag).some((holder) => listServes(holder).some(isTooCoarse))) return flag
+  const known = listTargetings(held).flatMap(listServes)
   const refined = (serve: Serve): Serve => {
     if (!('rollout' in serve) || !isTooCoarse(serve) || known.some((one) => sameJson(one, serve))) return serve
     const { buckets, ...rollout } = serve.rollout
@@ -27,11 +27,11 @@ export function withFinerBuckets(flag: FlagDefinition, held: FlagDefinition): Fl
   return { ...within(flag), ...(flag.environments && { environments: Object.fromEntries(environments) }) }
 }
 
-function holdersIn(flag: FlagDefinition): readonly Targeting[] {
+function listTargetings(flag: FlagDefinition): readonly Targeting[] {
   return [flag, ...Object.values(flag.environments ?? {})]
 }
 
-function servesOf({ rules = [], fallthrough }: Targeting): readonly Serve[] {
+function listServes({ rules = [], fallthrough }: Targeting): readonly Serve[] {
   return [...rules.map(({ serve }) => serve), ...(fallthrough ? [fallthrough] : [])]
 }
 
@@ -43,7 +43,7 @@ function isTooCoarse(serve: Serve): boolean {
     let end = 0
     return shares.some(({ weight }) => {
       end += weight
-      return bucketOfPart(Math.ceil((end * buckets) / bucketsCount), buckets) !== end
+      return partToBucket(Math.ceil((end * buckets) / bucketsCount), buckets) !== end
     })
   })
 }

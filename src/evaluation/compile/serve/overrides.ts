@@ -1,6 +1,6 @@
 import type { Evaluation, EvaluationContext, Overrides } from '../../model/model.ts'
 import { type Compilation, compilePart, type Evaluator } from '../compilation.ts'
-import { compileAttribute, subjectText } from '../conditions/attribute.ts'
+import { compileAttribute, stringifySubject } from '../conditions/attribute.ts'
 import type { HideId } from '../conditions/hidden-ids.ts'
 import type { Trace } from '../explain/trace.ts'
 import { type FlagDeps, serveVariation } from './serve.ts'
@@ -66,7 +66,7 @@ export function compileOverrides(
 }
 
 function look({ of, hideId }: Entries, actual: unknown): Entry | undefined {
-  const text = subjectText(actual)
+  const text = stringifySubject(actual)
   return text === undefined ? undefined : of.get(hideId ? hideId(text) : text)
 }
 

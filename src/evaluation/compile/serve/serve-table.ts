@@ -10,7 +10,7 @@ export interface ServeTable {
   readonly evaluations: readonly Evaluation[]
 }
 
-export function servedToAll(evaluation: Evaluation): ServeTable {
+export function createConstantTable(evaluation: Evaluation): ServeTable {
   return { salt: undefined, ends: [bucketsCount], evaluations: [evaluation] }
 }
 
@@ -18,6 +18,6 @@ export function servedToAll(evaluation: Evaluation): ServeTable {
  * Returns an evaluator with a constant result. It is a separate function because a closure created inside the compiler
  * would keep the whole compilation in memory.
  */
-export function evaluatorOf(evaluation: Evaluation): () => Evaluation {
+export function createConstantEvaluator(evaluation: Evaluation): () => Evaluation {
   return () => evaluation
 }

@@ -1,6 +1,6 @@
 import { isCompared } from '../../model/is-compared.ts'
 import type { Evaluation, EvaluationContext, FlagDefinition, Json, Reason, Rollout, Serve } from '../../model/model.ts'
-import { isOffInsteadOf } from '../../model/without-subject.ts'
+import { meansOff } from '../../model/without-subject.ts'
 import {
   type Buckets,
   type Compilation,
@@ -11,12 +11,12 @@ import {
   type Test,
 } from '../compilation.ts'
 import { compileSubject } from '../conditions/attribute.ts'
-import { bucketOf, compileBuckets } from '../conditions/bucketing.ts'
+import { compileBuckets, createBucketer } from '../conditions/bucketing.ts'
 import type { HideId } from '../conditions/hidden-ids.ts'
 import type { Trace } from '../explain/trace.ts'
-import { library, loadedLibrary } from '../libraries.ts'
+import { findLibrary, requireLibrary } from '../libraries.ts'
 import { type Allocation, allocationAt, compileAllocations, endsAt, shareAt } from '../time/schedule.ts'
-import { type ServeTable, servedToAll } from './serve-table.ts'
+import { createConstantTable, type ServeTable } from './serve-table.ts'
 
 /** Returns undefined for the fallthrough. Throws like `Test`. */
 type Serving = (context: EvaluationContext, nowMs: number, trace: Trace | undefined) => Evaluation | undefined
@@ -65,7 +65,7 @@ export function compileServe(serve: Serve, frame: ServeFrame, flag: FlagDeps, co
     if ('jsonLogic' in serve)
       return { serve: compileExpression(serve.jsonLogic, frame, flag, compilation), data: undefined }
     const evaluation = serveVariation(flag, serve.variation, frame.reason, frame.ruleId, '.variation')
-    return { serve: servingOne(evaluation, frame.at), data: servedToAll(evaluation) }
+    return { serve: servingOne(evaluation, frame.at), data: createConstantTable(evaluation) }
   })
   return typeof compiled === 'function' ? { serve: compiled, data: undefined } : compiled
 }
@@ -87,7 +87,7 @@ function compileExpression(
   flag: FlagDeps,
   compilation: Compilation,
 ): Serving {
-  const { run } = library('jsonLogic').compile(expression, `${at}.jsonLogic`, compilation)
+  const { run } = requireLibrary('jsonLogic').compile(expression, `${at}.jsonLogic`, compilation)
   const evaluations = new Map(
     [...flag.variations.keys()].map((name) => [name, serveVariation(flag, name, 'TARGETING_MATCH', ruleId, '')]),
   )
@@ -157,7 +157,7 @@ export function compileCoverage(serve: Serve, at: string, flag: FlagDeps): Test 
   if (!('rollout' in serve) || serve.rollout.coverage === undefined) return undefined
   const { coverage, bucketBy = 'targetingKey', salt = flag.key } = serve.rollout
   const read = compileSubject(bucketBy)
-  const bucket = bucketOf(salt, coverageSeed)
+  const bucket = createBucketer(salt, coverageSeed)
   return (context, _nowMs, trace) => {
     const subject = read(context)
     const outcome = subject === undefined ? coverage > 0 : bucket(subject) < coverage
@@ -194,7 +194,7 @@ function compileRollout(rollout: Rollout, frame: ServeFrame, flag: FlagDeps, com
   const serve = servingShares(rollout, { ...frame, offVariation: flag.offVariation }, at, buckets, allocations)
   if (isCompared(rollout, flag.experiment)) {
     compilation.exposing.push({ ...buckets, serve })
-    loadedLibrary('splits')?.noteSplits(rollout, flag.key, buckets, allocations)
+    findLibrary('splits')?.noteSplits(rollout, flag.key, buckets, allocations)
   }
   return { serve, data: plainSplit(rollout, flag.key, allocations) }
 }
@@ -228,7 +228,7 @@ function servingShares(
       // A last weight of 0 could turn on a flag at 0%, and so could the caller's default after the fallthrough.
       const canTurnOn = buckets.withoutSubject === 'fallthrough' ? reason !== 'TARGETING_MATCH' : usual !== firstShare
       const { evaluation } = firstShare
-      const staysOff = canTurnOn && isOnly && evaluation && isOffInsteadOf(usual.variation, evaluation, offVariation)
+      const staysOff = canTurnOn && isOnly && evaluation && meansOff(usual.variation, evaluation, offVariation)
       if (trace) {
         const applied = staysOff ? 'the only weight' : missingSubject[buckets.withoutSubject]
         const details = `the subject is missing, so ${applied} applies`

@@ -40,7 +40,7 @@ export interface Assignment {
 const splits = new WeakMap<object, Split>()
 
 /** Returns the subject's assignment, or undefined unless it comes from a rollout whose variations are compared. */
-export function assignmentOf(
+export function findAssignment(
   evaluation: Partial<Pick<Evaluation, 'variation'>>,
   context: EvaluationContext,
   nowMs: number,
@@ -56,7 +56,7 @@ interface ServedShare {
   readonly evaluation: Evaluation | undefined
 }
 
-/** Records how a rollout assigns subjects, for `assignmentOf`. */
+/** Records how a rollout assigns subjects, for `findAssignment`. */
 export function noteSplits(
   { algorithm = 'flags', bucketBy = 'targetingKey', salt, buckets: count, curve }: Rollout,
   flagKey: string,

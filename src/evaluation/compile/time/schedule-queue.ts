@@ -1,5 +1,5 @@
 import type { FlagDefinition, SegmentDefinition } from '../../model/model.ts'
-import { isRecurring, type ScheduledInstant, scheduledInstants } from './scheduled-instants.ts'
+import { isRecurring, listScheduledInstants, type ScheduledInstant } from './scheduled-instants.ts'
 
 /** A flag or segment whose scheduled change is due, and the time of that change. */
 export interface DueChange extends ScheduledInstant {
@@ -25,7 +25,7 @@ export class ScheduleQueue {
     definition: FlagDefinition | SegmentDefinition | undefined,
     nowMs: number,
   ): readonly ScheduledInstant[] {
-    const instants = definition ? instantsOf(definition, nowMs) : []
+    const instants = definition ? readSchedule(definition, nowMs) : []
     const coming = instants.filter(({ atMs }) => atMs > nowMs)
     if (definition && coming.length > 0 && isRecurring(definition)) this.#recurring.set(name, definition)
     else this.#recurring.delete(name)
@@ -64,9 +64,9 @@ export class ScheduleQueue {
 }
 
 /** A client can hold invalid definitions. They count as having no schedule, and fail when evaluated. */
-function instantsOf(definition: FlagDefinition | SegmentDefinition, nowMs: number): readonly ScheduledInstant[] {
+function readSchedule(definition: FlagDefinition | SegmentDefinition, nowMs: number): readonly ScheduledInstant[] {
   try {
-    return scheduledInstants(definition, nowMs)
+    return listScheduledInstants(definition, nowMs)
   } catch {
     return []
   }

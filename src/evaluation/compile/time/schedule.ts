@@ -109,7 +109,7 @@ export function endsAt<T>(
 /**
  * Returns the current weights of a rollout, including its schedule and curve. Throws CompileError if they are invalid.
  */
-export function weightsInForce(rollout: Rollout, nowMs: number): Weight[] {
+export function computeCurrentWeights(rollout: Rollout, nowMs: number): Weight[] {
   const allocations = compileAllocations(rollout, ({ variation }) => variation)
   const index = allocationAt(allocations, nowMs)
   const allocation = allocations[index] as Allocation<string>

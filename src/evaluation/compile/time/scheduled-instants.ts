@@ -1,8 +1,8 @@
 import { defaultEnvironment } from '../../model/effective-settings.ts'
 import type { Condition, FlagDefinition, Rollout, SegmentDefinition, Serve } from '../../model/model.ts'
 import { unleashClockOperators } from '../../model/names.ts'
-import { conditionsOf } from '../../model/walk-conditions.ts'
-import { library } from '../libraries.ts'
+import { walkConditions } from '../../model/walk-conditions.ts'
+import { requireLibrary } from '../libraries.ts'
 import { parseInstant } from './instant.ts'
 
 /** An instant at which a flag or segment changes without a write. */
@@ -23,15 +23,15 @@ const rampPartMsMin = 10_000
  * Returns the times of a definition's scheduled changes in all environments, sorted and without duplicates. Skips
  * invalid dates. Recurring windows never end, so only their next changes after `nowMs` are included, if it is given.
  */
-export function scheduledInstants(
+export function listScheduledInstants(
   definition: FlagDefinition | SegmentDefinition,
   nowMs?: number,
 ): readonly ScheduledInstant[] {
-  const windowsIn = (conditions: readonly Condition[]) =>
+  const listWindowInstants = (conditions: readonly Condition[]) =>
     nowMs === undefined
       ? []
       : conditions.flatMap((condition) =>
-          'during' in condition ? library('timeWindows').windowChanges(condition.during, nowMs) : [],
+          'during' in condition ? requireLibrary('timeWindows').listWindowChanges(condition.during, nowMs) : [],
         )
   const found = new Map<number, Set<string>>()
   function add(instants: Iterable<number>, register?: string): void {
@@ -42,16 +42,16 @@ export function scheduledInstants(
     }
   }
   if (!('variations' in definition)) {
-    const conditions = conditionsOf(definition)
-    add([...inConditions(conditions), ...windowsIn(conditions)], 'segment')
+    const conditions = walkConditions(definition)
+    add([...inConditions(conditions), ...listWindowInstants(conditions)], 'segment')
   } else {
     const environments = Object.entries(definition.environments ?? {})
     for (const [environment, settings] of [[defaultEnvironment, definition] as const, ...environments]) {
       add(steps(settings.switchSchedule), `switch|${environment}`)
       const targeting = `targeting|${environment}`
-      const conditions = conditionsOf(settings)
+      const conditions = walkConditions(settings)
       add(inConditions(conditions), targeting)
-      add(windowsIn(conditions), targeting)
+      add(listWindowInstants(conditions), targeting)
       for (const serve of [...(settings.rules ?? []).map((rule) => rule.serve), settings.fallthrough]) {
         add(inServe(serve), targeting)
         add(withinRamp(serve))
@@ -64,7 +64,7 @@ export function scheduledInstants(
 /** Returns whether a definition has recurring windows, and so never runs out of scheduled changes. */
 export function isRecurring(definition: FlagDefinition | SegmentDefinition): boolean {
   const environments = 'variations' in definition ? Object.values(definition.environments ?? {}) : []
-  return [definition, ...environments].some((part) => conditionsOf(part).some((condition) => 'during' in condition))
+  return [definition, ...environments].some((part) => walkConditions(part).some((condition) => 'during' in condition))
 }
 
 function steps(schedule: readonly { readonly at: string }[] = []): number[] {
@@ -72,7 +72,7 @@ function steps(schedule: readonly { readonly at: string }[] = []): number[] {
 }
 
 function inServe(serve: Serve | undefined): number[] {
-  if (serve && 'jsonLogic' in serve) return [...library('jsonLogic').instants(serve.jsonLogic)]
+  if (serve && 'jsonLogic' in serve) return [...requireLibrary('jsonLogic').instants(serve.jsonLogic)]
   return serve && 'rollout' in serve ? steps(serve.rollout.schedule) : []
 }
 
@@ -90,10 +90,10 @@ function withinRamp(serve: Serve | undefined): number[] {
 
 function* inConditions(conditions: readonly Condition[]): Iterable<number> {
   for (const condition of conditions) {
-    if ('jsonLogic' in condition) yield* library('jsonLogic').instants(condition.jsonLogic)
+    if ('jsonLogic' in condition) yield* requireLibrary('jsonLogic').instants(condition.jsonLogic)
     if (!('op' in condition) || !unleashClockOperators.has(condition.op)) continue
     const [value] = condition.values ?? []
-    const atMs = library('foreign').parseLooseDate(value)
+    const atMs = requireLibrary('foreign').parseLooseDate(value)
     // "After" starts to match one millisecond later.
     yield condition.op === 'unleash:DATE_AFTER' ? atMs + 1 : atMs
   }

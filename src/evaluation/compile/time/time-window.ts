@@ -35,7 +35,7 @@ function localClock(timeZone: string, within: string): LocalClock {
   return clock
 }
 
-function minutesOf(time: string): number {
+function parseMinutes(time: string): number {
   const [hours, minutes] = time.split(':').map(Number)
   return (hours as number) * 60 + (minutes as number)
 }
@@ -48,8 +48,8 @@ export function compileWindow(
   { days = weekdays, from = '00:00', to = '24:00', timeZone = 'UTC' }: TimeWindow,
   within = '',
 ): (nowMs: number) => boolean {
-  const first = minutesOf(from)
-  const last = minutesOf(to)
+  const first = parseMinutes(from)
+  const last = parseMinutes(to)
   const clock = localClock(timeZone, within)
   const isOn = (day: number) =>
     days.includes(weekdays[(((day + firstWeekday) % 7) + 7) % 7] as (typeof weekdays)[number])
@@ -87,14 +87,14 @@ function clockChange(clock: LocalClock, fromMinute: number): number | undefined 
   return after
 }
 
-/** The last results of `windowChanges` by window, because many flags have the same office hours. */
+/** The last results of `listWindowChanges` by window, because many flags have the same office hours. */
 const knownChanges = new BoundedCache<string, { readonly fromMs: number; readonly changes: readonly number[] }>(1_000)
 
 /**
  * Returns the times at which the window opens or closes in the coming week, in order. If there are none, it looks two
  * weeks ahead, because a daylight saving change can skip a weekly window. Throws CompileError.
  */
-export function windowChanges(window: TimeWindow, nowMs: number): readonly number[] {
+export function listWindowChanges(window: TimeWindow, nowMs: number): readonly number[] {
   const name = JSON.stringify(window)
   const known = knownChanges.get(name)
   if (known && known.fromMs <= nowMs && nowMs < (known.changes[0] ?? 0)) return known.changes
@@ -117,7 +117,7 @@ function changesWithin(days: number, window: TimeWindow, nowMs: number): readonl
   }
   for (let day = today; day <= today + days; day++) {
     for (const time of [from, to]) {
-      const local = day * dayMinutes + minutesOf(time)
+      const local = day * dayMinutes + parseMinutes(time)
       // Both offsets of a day on which the clocks change.
       for (const nearMs of [local * minuteMs - dayMs, local * minuteMs + dayMs])
         found.add((local - (clock(nearMs) - nearMs / minuteMs)) * minuteMs)

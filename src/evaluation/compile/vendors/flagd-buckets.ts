@@ -3,7 +3,7 @@ import type { EvaluationContext, ImportedBucketing } from '../../model/model.ts'
 import { bucketsCount } from '../../model/names.ts'
 import type { Buckets } from '../compilation.ts'
 import { compileAttribute } from '../conditions/attribute.ts'
-import { bucketOfPart } from './parts.ts'
+import { partToBucket } from './parts.ts'
 
 /**
  * The algorithm `flagd`: the operator `fractional` with constant weights. Hashes the text `{salt or flag key}{subject}`
@@ -13,11 +13,14 @@ import { bucketOfPart } from './parts.ts'
  * variant in flagd. With `bucketBy`, the text equals `{"cat": [{"var": "$flagd.flagKey"}, {"var": bucketBy}]}`, and a
  * missing attribute adds nothing.
  */
-export function flagdBuckets({ bucketBy, salt, buckets = bucketsCount }: ImportedBucketing, flagKey: string): Buckets {
+export function compileFlagdBuckets(
+  { bucketBy, salt, buckets = bucketsCount }: ImportedBucketing,
+  flagKey: string,
+): Buckets {
   const prefix = salt ?? flagKey
   return {
     subject: bucketBy === undefined ? targetingKey : attributeText(bucketBy),
-    bucket: (subject) => bucketOfPart(scaleHash(murmur32(prefix + subject), buckets), buckets),
+    bucket: (subject) => partToBucket(scaleHash(murmur32(prefix + subject), buckets), buckets),
     withoutSubject: 'fallthrough',
     changesAnytime: false,
   }

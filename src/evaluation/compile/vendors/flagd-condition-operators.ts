@@ -1,6 +1,6 @@
 import type { FlagdOperator } from '../../model/model.ts'
 import { type Compare, type Compile, CompileError } from '../compilation.ts'
-import { scalars, texts } from '../conditions/operands.ts'
+import { readScalars, readTexts } from '../conditions/operands.ts'
 
 /**
  * Comparisons that are stricter in flagd's JsonLogic than in our operators: strings never count as numbers, and lists
@@ -14,13 +14,13 @@ export const flagdConditionOperators: Readonly<Record<FlagdOperator, Compile>> =
 
 /** `===` with one of the values. */
 function identical(values: Parameters<Compile>[0]): Compare {
-  const wanted = new Set<unknown>(needed(scalars(values)))
+  const wanted = new Set<unknown>(needed(readScalars(values)))
   return (actual) => wanted.has(actual)
 }
 
 function affix(holds: (text: string, part: string) => boolean): Compile {
   return (values) => {
-    const wanted = needed(texts(values))
+    const wanted = needed(readTexts(values))
     return (actual) => typeof actual === 'string' && wanted.some((part) => holds(actual, part))
   }
 }

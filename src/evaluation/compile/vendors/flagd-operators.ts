@@ -43,15 +43,15 @@ const comparisons: Readonly<Record<string, (one: SemVer, other: SemVer) => boole
 
 function semVer(operands: unknown): boolean | null {
   if (!Array.isArray(operands) || operands.length !== 3) return null
-  const one = lenientVersion(operands[0])
+  const one = parseLenientVersion(operands[0])
   const operator = String(operands[1])
-  const other = lenientVersion(operands[2])
+  const other = parseLenientVersion(operands[2])
   if (!one || !other || !Object.hasOwn(comparisons, operator)) return null
   return comparisons[operator]?.(one, other) ?? null
 }
 
 /** Parses a semantic version, allowing a leading v and a missing minor or patch number. */
-export function lenientVersion(value: unknown): SemVer | null {
+export function parseLenientVersion(value: unknown): SemVer | null {
   const text = String(value).replace(/^[vV]/, '')
   return parse(text) ?? (/^\d+(\.\d+)?$/.test(text) ? coerce(text) : null)
 }

@@ -39,7 +39,7 @@ export const goffOperators: Readonly<Record<GoffOperator, Compile>> = {
   'goff:co': comparing((text, value) => text.includes(value)),
   'goff:sw': comparing((text, value) => text.startsWith(value)),
   'goff:ew': comparing((text, value) => text.endsWith(value)),
-  'goff:in': oneOf,
+  'goff:in': compileMembership,
 }
 
 function comparing(text: Text, whole?: Whole, boolean?: (actual: boolean, value: boolean) => boolean): Compile {
@@ -47,8 +47,8 @@ function comparing(text: Text, whole?: Whole, boolean?: (actual: boolean, value:
     const [value, ...others] = values
     if (value === undefined || others.length > 0) throw new CompileError('must name exactly 1 value', '.values')
     if (typeof value === 'string') {
-      const folded = fold(value)
-      return (actual) => typeof actual === 'string' && text(fold(actual), folded)
+      const folded = foldCase(value)
+      return (actual) => typeof actual === 'string' && text(foldCase(actual), folded)
     }
     if (isWhole(value) && whole) return (actual) => typeof actual === 'number' && whole(Math.trunc(actual), value)
     if (typeof value === 'boolean' && boolean) return (actual) => typeof actual === 'boolean' && boolean(actual, value)
@@ -57,7 +57,7 @@ function comparing(text: Text, whole?: Whole, boolean?: (actual: boolean, value:
 }
 
 /** Case-sensitive texts, or integers. */
-function oneOf(values: readonly Json[]): Compare {
+function compileMembership(values: readonly Json[]): Compare {
   const wanted = new Set<unknown>(values)
   const [first] = values
   const same = values.every((value) => typeof value === typeof first && (typeof value === 'string' || isWhole(value)))
@@ -75,7 +75,7 @@ const ascii = /^\p{ASCII}*$/u
  * Folds case one character at a time, as Go does. JavaScript treats a sigma differently depending on its position, and
  * turns a dotted I into two characters.
  */
-export function fold(text: string): string {
+export function foldCase(text: string): string {
   if (ascii.test(text)) return text.toLowerCase()
   let folded = ''
   for (const character of text) folded += character === '\u0130' ? 'i' : character.toLowerCase()

@@ -25,7 +25,7 @@ function methodsOfFlagd(guarded: boolean): LogicEngine['methods'] {
   const engine = new LogicEngine()
   for (const [name, operator] of Object.entries(flagdOperators)) engine.addMethod(name, operator)
   for (const name of ['<', '<=', '>', '>=', '==', '!=']) engine.addMethod(name, tolerant(engine, name))
-  engine.addMethod('in', isIn)
+  engine.addMethod('in', isContained)
   // Replaces the method completely, because the optimizer of the engine has shortcuts that read inherited properties.
   if (guarded) engine.addMethod('var', { method: ownVar(engine.methods.var.method) }, { optimizeUnary: true })
   return engine.methods
@@ -52,7 +52,7 @@ function tolerant(engine: LogicEngine, name: string): Parameters<LogicEngine['ad
 }
 
 /** Only lists and texts can contain a value. */
-function isIn([item, holder]: readonly unknown[]): boolean {
+function isContained([item, holder]: readonly unknown[]): boolean {
   if (typeof holder === 'string') return holder.includes(String(item))
   return Array.isArray(holder) && holder.includes(item)
 }

@@ -2,22 +2,22 @@ import type { ImportedBucketing } from '../../model/model.ts'
 import { bucketsCount } from '../../model/names.ts'
 import { type Buckets, CompileError } from '../compilation.ts'
 import { compileAttribute } from '../conditions/attribute.ts'
-import { library } from '../libraries.ts'
+import { requireLibrary } from '../libraries.ts'
 
 /** The largest number of the 15 hexadecimal digits that determine the bucket. */
 const hashMax = 2 ** 60
 /** LaunchDarkly counts thousandths of a percent, so its buckets have one decimal. */
-const partsABucket = 10
+const partsPerBucket = 10
 
 /**
  * The `launchdarkly` algorithm: the first 15 hex digits of the SHA-1 of `{salt}.{subject}` in UTF-8. `salt` is
  * `{flag key}.{flag salt}`, or the rollout's seed. A subject must be a string or an integer, or it lands in bucket 0.
  */
-export function launchDarklyBuckets(bucketing: ImportedBucketing, flagKey: string): Buckets {
+export function compileLaunchDarklyBuckets(bucketing: ImportedBucketing, flagKey: string): Buckets {
   const { bucketBy = 'targetingKey', salt = `${flagKey}.${flagKey}`, buckets } = bucketing
   if (buckets !== undefined) throw new CompileError('is not available for the algorithm "launchdarkly"', '.buckets')
   const read = compileAttribute(bucketBy)
-  const sha1 = library('sha1')
+  const sha1 = requireLibrary('sha1')
   return {
     subject: (context) => {
       const value = read(context)
@@ -25,7 +25,7 @@ export function launchDarklyBuckets(bucketing: ImportedBucketing, flagKey: strin
     },
     bucket: (subject) => {
       const share = Number.parseInt(sha1(`${salt}.${subject}`).slice(0, 15), 16) / hashMax
-      return Math.floor(share * bucketsCount * partsABucket) / partsABucket
+      return Math.floor(share * bucketsCount * partsPerBucket) / partsPerBucket
     },
     withoutSubject: 'firstWeight',
     changesAnytime: false,

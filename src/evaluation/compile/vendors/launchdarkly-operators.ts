@@ -1,8 +1,8 @@
 import type SemVer from 'semver/classes/semver.js'
 import type { LaunchDarklyOperator } from '../../model/model.ts'
 import type { Compile } from '../compilation.ts'
-import { any, reading } from '../conditions/comparisons.ts'
-import { library } from '../libraries.ts'
+import { any, compileParsedComparison } from '../conditions/comparisons.ts'
+import { requireLibrary } from '../libraries.ts'
 
 /**
  * LaunchDarkly's comparisons, which are stricter than ours: the string `21` is not a number, the string `true` is not a
@@ -12,7 +12,7 @@ import { library } from '../libraries.ts'
 export const launchDarklyOperators: Readonly<Record<LaunchDarklyOperator, Compile>> = {
   'launchdarkly:in': (values) => {
     const wanted = new Set<unknown>(values)
-    return reading(toScalar, (actual) => wanted.has(actual), 1)
+    return compileParsedComparison(toScalar, (actual) => wanted.has(actual), 1)
   },
   'launchdarkly:lessThan': comparing(toNumber, (actual, value) => actual < value),
   'launchdarkly:lessThanOrEqual': comparing(toNumber, (actual, value) => actual <= value),
@@ -32,7 +32,7 @@ function comparing<Value>(
 ): Compile {
   return (values) => {
     const wanted = values.map(read).filter((value) => value !== undefined)
-    return reading(read, any(wanted, holds), wanted.length)
+    return compileParsedComparison(read, any(wanted, holds), wanted.length)
   }
 }
 
@@ -56,7 +56,7 @@ export function toInstant(value: unknown): number | undefined {
 /** A missing minor or patch number counts as 0. */
 export function toVersion(value: unknown): SemVer | undefined {
   if (typeof value !== 'string' || value.startsWith('v')) return undefined
-  const { parse } = library('semver')
+  const { parse } = requireLibrary('semver')
   const strict = parse(value)
   if (strict) return strict
   const [numbers = ''] = value.split(/[-+]/, 1)

@@ -6,7 +6,7 @@ import { bucketsCount } from '../../model/names.ts'
  * parts over our 10,000 buckets, with the same rounding on both sides, keeps every subject in its range. Part p starts
  * at bucket floor(p * 10,000 / parts). Two parts never share a bucket, because parts <= 10,000.
  */
-export function bucketOfPart(part: number, parts: number): number {
+export function partToBucket(part: number, parts: number): number {
   return Math.floor((part * bucketsCount) / parts)
 }
 
@@ -20,16 +20,16 @@ export interface PartShare {
  * Returns weights whose ranges contain exactly the buckets of these parts, or undefined if there are no parts or too
  * many.
  */
-export function weightsOfParts(
+export function partsToWeights(
   shares: readonly PartShare[],
 ): { readonly weights: Weight[]; readonly parts: number } | undefined {
   const parts = shares.reduce((sum, share) => sum + share.parts, 0)
   if (parts <= 0 || parts > bucketsCount) return undefined
   let before = 0
   const weights = shares.map(({ variation, parts: own }) => {
-    const start = bucketOfPart(before, parts)
+    const start = partToBucket(before, parts)
     before += own
-    return { variation, weight: bucketOfPart(before, parts) - start }
+    return { variation, weight: partToBucket(before, parts) - start }
   })
   return { weights, parts }
 }

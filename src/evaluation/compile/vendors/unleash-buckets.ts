@@ -2,7 +2,7 @@ import { murmur32 } from '../../../base/hashing/hash.ts'
 import type { EvaluationContext, ImportedBucketing } from '../../model/model.ts'
 import type { Buckets } from '../compilation.ts'
 import { compileAttribute } from '../conditions/attribute.ts'
-import { bucketOfPart } from './parts.ts'
+import { partToBucket } from './parts.ts'
 
 /**
  * The hashes of Unleash, as in its client specification 6 and unleash-client 6.12:
@@ -22,36 +22,36 @@ const variantSeed = 86_028_157
  * The algorithm `unleash`, which decides whether a strategy applies. `buckets` is 100. Contexts without the attribute
  * are excluded.
  */
-export function unleashBuckets(bucketing: ImportedBucketing, flagKey: string): Buckets {
+export function compileUnleashBuckets(bucketing: ImportedBucketing, flagKey: string): Buckets {
   const { bucketBy = 'default', buckets = 100 } = bucketing
   const read = compileAttribute(bucketBy)
   const find = (context: EvaluationContext, nowMs: number) => {
     if (bucketBy === 'random') return drawLot(context, nowMs)
-    if (bucketBy !== 'default') return textOf(read(context))
-    return textOf(context.targetingKey) ?? textOf(context.sessionId) ?? drawLot(context, nowMs)
+    if (bucketBy !== 'default') return toText(read(context))
+    return toText(context.targetingKey) ?? toText(context.sessionId) ?? drawLot(context, nowMs)
   }
-  return bucketsOf(bucketing, find, 0, buckets, flagKey)
+  return createBuckets(bucketing, find, 0, buckets, flagKey)
 }
 
 /**
  * The algorithm `unleashVariants`, which selects the variant. `buckets` is 1,000, the sum of Unleash's weights. Every
  * context gets a variant.
  */
-export function unleashVariantBuckets(bucketing: ImportedBucketing, flagKey: string): Buckets {
+export function compileUnleashVariantBuckets(bucketing: ImportedBucketing, flagKey: string): Buckets {
   const { bucketBy = 'default', buckets = 1_000 } = bucketing
   const names = bucketBy === 'default' ? ['targetingKey', 'sessionId', 'remoteAddress'] : [bucketBy]
   const reads = bucketBy === 'random' ? [] : names.map(compileAttribute)
   const find = (context: EvaluationContext, nowMs: number) => {
     for (const read of reads) {
-      const subject = textOf(read(context))
+      const subject = toText(read(context))
       if (subject !== undefined) return subject
     }
     return drawLot(context, nowMs)
   }
-  return bucketsOf(bucketing, find, variantSeed, buckets, flagKey)
+  return createBuckets(bucketing, find, variantSeed, buckets, flagKey)
 }
 
-function bucketsOf(
+function createBuckets(
   { bucketBy, salt }: ImportedBucketing,
   subject: Buckets['subject'],
   seed: number,
@@ -61,13 +61,13 @@ function bucketsOf(
   const prefix = `${salt ?? flagKey}:`
   return {
     subject,
-    bucket: (text) => bucketOfPart(murmur32(prefix + text, seed) % parts, parts),
+    bucket: (text) => partToBucket(murmur32(prefix + text, seed) % parts, parts),
     withoutSubject: 'lastWeight',
     changesAnytime: bucketBy === 'random',
   }
 }
 
-function textOf(value: unknown): string | undefined {
+function toText(value: unknown): string | undefined {
   return value === undefined || value === null || value === '' ? undefined : String(value)
 }
 

@@ -4,7 +4,7 @@ import type { Json, UnleashOperator } from '../../model/model.ts'
 import { parseLooseDate } from '../../model/values/loose-date.ts'
 import type { Compare, Compile } from '../compilation.ts'
 import type { Pattern } from '../conditions/pattern-pool.ts'
-import { library } from '../libraries.ts'
+import { requireLibrary } from '../libraries.ts'
 
 /**
  * The Unleash operators that behave differently from ours, following client specification 6 and unleash-client 6.12.
@@ -12,7 +12,7 @@ import { library } from '../libraries.ts'
  * negating `IN`.
  */
 export const unleashOperators: Readonly<Record<UnleashOperator, Compile>> = {
-  'unleash:IN': oneOf,
+  'unleash:IN': compileMembership,
   'unleash:STR_STARTS_WITH': textual((text, value) => text.startsWith(value)),
   'unleash:STR_ENDS_WITH': textual((text, value) => text.endsWith(value)),
   'unleash:STR_CONTAINS': textual((text, value) => text.includes(value)),
@@ -34,20 +34,20 @@ export const unleashOperators: Readonly<Record<UnleashOperator, Compile>> = {
 
 const never: Compare = () => false
 
-function textOf(value: unknown): string | undefined {
+function toText(value: unknown): string | undefined {
   return value === undefined || value === null ? undefined : String(value)
 }
 
 /** Trims values and drops empty ones. */
-export function wantedTexts(values: readonly Json[]): string[] {
+export function trimValues(values: readonly Json[]): string[] {
   return values.filter((value) => Boolean(value)).map((value) => String(value).trim())
 }
 
 /** Compares values without trimming. The import trims constraints, but not overrides of variants. */
-function oneOf(values: readonly Json[]): Compare {
+function compileMembership(values: readonly Json[]): Compare {
   const wanted = new Set(values.map(String))
   return (actual) => {
-    const text = textOf(actual)
+    const text = toText(actual)
     return text !== undefined && wanted.has(text)
   }
 }
@@ -55,9 +55,9 @@ function oneOf(values: readonly Json[]): Compare {
 function textual(holds: (text: string, value: string) => boolean): Compile {
   return (values, caseInsensitive) => {
     const fold = (text: string) => (caseInsensitive ? text.toLowerCase() : text)
-    const wanted = wantedTexts(values).map(fold)
+    const wanted = trimValues(values).map(fold)
     return (actual) => {
-      const text = textOf(actual)
+      const text = toText(actual)
       return text !== undefined && wanted.some((value) => holds(fold(text), value))
     }
   }
@@ -68,7 +68,7 @@ function numeric(holds: (number: number, value: number) => boolean): Compile {
     const wanted = Number(value)
     if (Number.isNaN(wanted)) return never
     return (actual) => {
-      const number = Number(textOf(actual))
+      const number = Number(toText(actual))
       return !Number.isNaN(number) && holds(number, wanted)
     }
   }
@@ -84,19 +84,19 @@ function temporal(holds: (instantMs: number, valueMs: number) => boolean): Compi
 
 function versioned(holds: (order: -1 | 0 | 1) => boolean): Compile {
   return ([value]) => {
-    const wanted = library('semver').parse(typeof value === 'string' ? value : null)
+    const wanted = requireLibrary('semver').parse(typeof value === 'string' ? value : null)
     if (!wanted) return never
     return (actual) => {
-      const version = versionOf(actual)
+      const version = parseVersion(actual)
       return version !== null && holds(version.compare(wanted))
     }
   }
 }
 
 /** A leading v is valid in the constraint, but not here. */
-function versionOf(actual: unknown): SemVer | null {
-  const text = textOf(actual)
-  return text === undefined || text.startsWith('v') ? null : library('semver').parse(text)
+function parseVersion(actual: unknown): SemVer | null {
+  const text = toText(actual)
+  return text === undefined || text.startsWith('v') ? null : requireLibrary('semver').parse(text)
 }
 
 function regex([source]: readonly Json[], caseInsensitive: boolean): Compare {
@@ -104,13 +104,13 @@ function regex([source]: readonly Json[], caseInsensitive: boolean): Compare {
   const pattern = compilePattern(source, caseInsensitive)
   if (!pattern) return never
   return (actual) => {
-    const text = textOf(actual)
+    const text = toText(actual)
     return text !== undefined && pattern.test(text)
   }
 }
 
 export function compilePattern(source: string, caseInsensitive: boolean): Pattern | undefined {
-  const { patternPool } = library('re2')
+  const { patternPool } = requireLibrary('re2')
   try {
     return patternPool.compile(source, caseInsensitive)
   } catch {
@@ -120,11 +120,11 @@ export function compilePattern(source: string, caseInsensitive: boolean): Patter
 
 /** An IPv4 address mapped to IPv6 does not equal the IPv4 address. */
 function inCidr(values: readonly Json[]): Compare {
-  const blocks = wantedTexts(values)
-    .map(blockOf)
+  const blocks = trimValues(values)
+    .map(parseBlock)
     .filter((block) => block !== undefined)
   return (actual) => {
-    const address = blockOf(textOf(actual) ?? '')?.[0]
+    const address = parseBlock(toText(actual) ?? '')?.[0]
     if (!address) return false
     return blocks.some(([network, bits]) => address.kind() === network.kind() && address.match(network, bits))
   }
@@ -132,17 +132,17 @@ function inCidr(values: readonly Json[]): Compare {
 
 type Block = readonly [address: ipaddr.IPv4 | ipaddr.IPv6, prefixBits: number]
 
-function blockOf(text: string): Block | undefined {
+function parseBlock(text: string): Block | undefined {
   const [address = '', bits, more] = text.split('/')
   if (more !== undefined || (bits !== undefined && !/^\d{1,3}$/.test(bits))) return undefined
-  const parsed = addressOf(address)
+  const parsed = parseAddress(address)
   const bitsMax = parsed?.kind() === 'ipv4' ? 32 : 128
   const prefixBits = bits === undefined ? bitsMax : Number(bits)
   return parsed && prefixBits <= bitsMax ? [parsed, prefixBits] : undefined
 }
 
-function addressOf(text: string): ipaddr.IPv4 | ipaddr.IPv6 | undefined {
-  const { IPv4, IPv6 } = library('ipaddr').ipaddr
+function parseAddress(text: string): ipaddr.IPv4 | ipaddr.IPv6 | undefined {
+  const { IPv4, IPv6 } = requireLibrary('ipaddr').ipaddr
   if (IPv4.isValidFourPartDecimal(text)) return IPv4.parse(text)
   return IPv6.isValid(text) ? IPv6.parse(text) : undefined
 }

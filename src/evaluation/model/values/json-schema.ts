@@ -76,7 +76,7 @@ const keywords = plainKeywords.extend({
 })
 
 /** Returns where a value violates its schema. Each part of the schema reads each part of the value at most once. */
-export function differences(schema: JsonSchema, value: Json, path: string): InputIssue[] {
+export function findSchemaViolations(schema: JsonSchema, value: Json, path: string): InputIssue[] {
   if (typeof schema === 'boolean') return schema ? [] : [{ path, message: 'is not allowed' }]
   const { anyOf, oneOf, allOf = [], not } = schema
   const message = scalarIssue(schema, value)
@@ -84,10 +84,12 @@ export function differences(schema: JsonSchema, value: Json, path: string): Inpu
   const ofNumber = typeof value === 'number' && numberIssue(schema, value)
   if (ofNumber) return [{ path, ...ofNumber }]
   return [
-    ...allOf.flatMap((other) => differences(other, value, path)),
+    ...allOf.flatMap((other) => findSchemaViolations(other, value, path)),
     ...(anyOf ? choiceIssues(anyOf, value, path) : []),
     ...(oneOf ? choiceIssues(oneOf, value, path, true) : []),
-    ...(not !== undefined && differences(not, value, path).length === 0 ? [{ path, message: 'is excluded' }] : []),
+    ...(not !== undefined && findSchemaViolations(not, value, path).length === 0
+      ? [{ path, message: 'is excluded' }]
+      : []),
     ...(Array.isArray(value) ? itemIssues(schema, value, path) : []),
     ...(isObject(value) ? propertyIssues(schema, value as Readonly<Record<string, Json>>, path) : []),
   ]
@@ -95,7 +97,7 @@ export function differences(schema: JsonSchema, value: Json, path: string): Inpu
 
 /** Returns the issues of the closest alternative. */
 function choiceIssues(schemas: readonly JsonSchema[], value: Json, path: string, isExclusive = false): InputIssue[] {
-  const found = schemas.map((schema) => differences(schema, value, path)).sort((a, b) => a.length - b.length)
+  const found = schemas.map((schema) => findSchemaViolations(schema, value, path)).sort((a, b) => a.length - b.length)
   const [closest = [{ path, message: 'is not allowed' }], next = []] = found
   if (closest.length > 0 || !isExclusive || found.length < 2 || next.length > 0) return closest
   return [{ path, message: 'matches several alternatives, of which only one is allowed' }]
@@ -143,13 +145,14 @@ function countIssue(size: number, [min = 0, max = size]: readonly (number | unde
 
 function itemIssues(schema: Keywords, value: readonly Json[], path: string): InputIssue[] {
   const { items = true, prefixItems = [], contains, uniqueItems, minItems, maxItems } = schema
-  const isWithout = contains !== undefined && value.every((item) => differences(contains, item, path).length > 0)
+  const isWithout =
+    contains !== undefined && value.every((item) => findSchemaViolations(contains, item, path).length > 0)
   const hasRepeated = uniqueItems === true && new Set(value.map(canonicalJson)).size < value.length
   const message =
     countIssue(value.length, [minItems, maxItems], 'items') ??
     (isWithout ? 'lacks a required item' : hasRepeated ? 'has an item twice' : undefined)
   if (message !== undefined) return [{ path, message }]
-  return value.flatMap((item, index) => differences(prefixItems[index] ?? items, item, `${path}[${index}]`))
+  return value.flatMap((item, index) => findSchemaViolations(prefixItems[index] ?? items, item, `${path}[${index}]`))
 }
 
 function propertyIssues(schema: Keywords, value: Readonly<Record<string, Json>>, path: string): InputIssue[] {
@@ -164,8 +167,8 @@ function propertyIssues(schema: Keywords, value: Readonly<Record<string, Json>>,
       const at = joinPath(path, name)
       const own = Object.hasOwn(properties, name) ? properties[name] : undefined
       return [
-        ...differences(propertyNames, name, at),
-        ...differences(own ?? additionalProperties, value[name] as Json, at),
+        ...findSchemaViolations(propertyNames, name, at),
+        ...findSchemaViolations(own ?? additionalProperties, value[name] as Json, at),
       ]
     }),
   ]

@@ -42,7 +42,7 @@ function isPercentage(value: number): boolean {
  * the off variation, or the only other one. An existing rollout keeps its guards, hash and order, so raising the
  * percentage drops nobody. If this is impossible, returns the reason as a string.
  */
-export function percentageServe(
+export function createPercentageServe(
   percentage: number,
   variations: readonly string[],
   inForce: Targeting,
@@ -64,11 +64,11 @@ export function percentageServe(
   const before = fallthrough && 'rollout' in fallthrough ? fallthrough.rollout.weights : []
   const order = before.map((one) => one.variation)
   const isTurned = order.length === 2 && order[0] === rest && order[1] === variation
-  return weightsServe(isTurned ? weights.reverse() : weights, fallthrough)
+  return createWeightedServe(isTurned ? weights.reverse() : weights, fallthrough)
 }
 
 /** Returns a fallthrough with these weights, keeping the previous one's hash and guards. */
-export function weightsServe(weights: readonly Weight[], former: Serve | undefined): RolloutServe {
+export function createWeightedServe(weights: readonly Weight[], former: Serve | undefined): RolloutServe {
   const { algorithm, bucketBy, salt, buckets, guards } = former && 'rollout' in former ? former.rollout : {}
   return { rollout: { ...withoutUndefined({ algorithm, bucketBy, salt, buckets, guards }), weights } }
 }
@@ -100,12 +100,12 @@ export function withPercentage(
 }
 
 /** Returns `on` if it exists, otherwise the first variation with the value true, if any. */
-export function mainVariation({ variations }: Pick<FlagDefinition, 'variations'>): string | undefined {
+export function findMainVariation({ variations }: Pick<FlagDefinition, 'variations'>): string | undefined {
   return Object.hasOwn(variations, 'on') ? 'on' : Object.keys(variations).find((name) => variations[name] === true)
 }
 
 /** Converts a serve to a merge patch for `fallthrough` that also cancels all steps and any bandit. */
-export function fallthroughPatch(serve: Serve): object {
+export function toFallthroughPatch(serve: Serve): object {
   const rollout = 'rollout' in serve ? serve.rollout : undefined
   const ended = { schedule: null, curve: null, bandit: null, waitingSteps: null, release: null }
   return { variation: null, rollout: { ...rollout, ...ended } }

@@ -21,11 +21,11 @@ export function readYaml(text: string, finish: Finish = (value) => value, { keep
     if (error) throw new Error(findLikelyCause(lines) ?? error.message)
     restoreTexts(document)
     if (keepsZeros) keepLeadingZeros(document)
-    return finish(document.toJS({ reviver: exact, maxAliasCount: aliasesMax }), anchoredIn(document))
+    return finish(document.toJS({ reviver: exact, maxAliasCount: aliasesMax }), findAnchoredKeys(document))
   })
 }
 
-function anchoredIn({ contents }: Document): ReadonlySet<string> {
+function findAnchoredKeys({ contents }: Document): ReadonlySet<string> {
   const aliases = new Set<string>()
   visit(contents, { Alias: (_position, { source }) => void aliases.add(source) })
   const entries = isMap(contents) && aliases.size > 0 ? contents.items : []

@@ -2,7 +2,7 @@ import type { z } from 'zod'
 import type { InputIssue } from '../../../base/errors.ts'
 import { issuesSentMax } from '../../../base/limits.ts'
 import { areSimilar } from './similar-names.ts'
-import { joinPath, pathText } from './well-formed.ts'
+import { formatPath, joinPath } from './well-formed.ts'
 
 type Issue = z.core.$ZodIssue
 
@@ -20,7 +20,7 @@ export const withKnownNames: z.core.ParseContext<Issue> = {
 }
 
 /** Converts Zod errors to input issues with API-style paths. Each unknown property gets its own issue. */
-export function shapeIssues(error: z.ZodError | undefined): InputIssue[] {
+export function toShapeIssues(error: z.ZodError | undefined): InputIssue[] {
   return (error?.issues ?? []).flatMap((issue) => flatten(issue, []))
 }
 
@@ -30,25 +30,25 @@ function flatten(issue: Issue, prefix: readonly PropertyKey[]): InputIssue[] {
     const isNamed = issue.message.startsWith(knownMark) && issue.keys.length <= suggestionsMax
     const known = isNamed ? issue.message.slice(knownMark.length).split(' ') : []
     return issue.keys.slice(0, issuesSentMax).map((key) => ({
-      path: joinPath(pathText(path), key),
+      path: joinPath(formatPath(path), key),
       message: `is not a known property${suggestion(key, known)}`,
     }))
   }
   if (issue.code === 'invalid_union' && issue.errors.length > 0) {
     const rivals = rivalProperties(issue.errors)
     if (rivals.length > 1)
-      return [{ path: pathText(path), message: `has ${rivals.join(' and ')}: only one is allowed` }]
+      return [{ path: formatPath(path), message: `has ${rivals.join(' and ')}: only one is allowed` }]
     return meant(issue.errors).flatMap((inner) => flatten(inner, path))
   }
   if (issue.code === 'invalid_key') {
-    return issue.issues.map((inner) => ({ path: pathText(path), message: `has an invalid name: ${inner.message}` }))
+    return issue.issues.map((inner) => ({ path: formatPath(path), message: `has an invalid name: ${inner.message}` }))
   }
   if (issue.code === 'invalid_format' && issue.format === 'datetime')
-    return [{ path: pathText(path), message: 'must be a date with time and zone, such as 2027-01-31T00:00:00Z' }]
-  return [{ path: pathText(path), message: worded(issue.message), cause: causeOf(issue) }]
+    return [{ path: formatPath(path), message: 'must be a date with time and zone, such as 2027-01-31T00:00:00Z' }]
+  return [{ path: formatPath(path), message: worded(issue.message), cause: classifyIssue(issue) }]
 }
 
-function causeOf(issue: Issue): InputIssue['cause'] {
+function classifyIssue(issue: Issue): InputIssue['cause'] {
   if (issue.code === 'invalid_format') return { code: 'WRONG_FORMAT' }
   if ((issue.code !== 'too_big' && issue.code !== 'too_small') || issue.origin !== 'number' || !issue.inclusive)
     return undefined

@@ -20,7 +20,7 @@ export function areSimilar(one: string, other: string): boolean {
 }
 
 /** Returns the event that was probably meant, such as `add-to-cart` for `add_to_cart` or `Add to cart`. */
-export function similarEvent(events: readonly string[], event: string): string | undefined {
+export function findSimilarEvent(events: readonly string[], event: string): string | undefined {
   const plain = (name: string) => name.replace(/[^\p{L}\p{N}]/gu, '').toLowerCase()
   return events.find((other) => areSimilar(plain(other), plain(event)))
 }

@@ -42,17 +42,17 @@ export function parseValues(typed: string, { op, known = [] }: Comparison): Json
   const numbers = ofNumbers.has(op) ? localNumbers(text, op) : undefined
   if (numbers !== undefined) return numbers
   const toValues = (item: string): Json[] => {
-    if (ofNumbers.has(op)) return [numberIn(item) ?? item]
+    if (ofNumbers.has(op)) return [parseJsonNumber(item) ?? item]
     if (ofTexts.test(op) || areTexts(known)) return [item]
     return isCapitalBoolean(item) && op !== 'arrayContainsAll'
       ? [item.toLowerCase() === 'true', item]
-      : [plainValue(item)]
+      : [parsePlainValue(item)]
   }
   return parseItems(text).flatMap((item) => (item.isQuoted ? [item.text] : toValues(item.text)))
 }
 
 /** Explains how to rewrite `1,5`, which could be one number or two, after an operator that usually takes one value. */
-export function ambiguousComma(text: string, { op, known = [] }: Comparison): string | undefined {
+export function explainAmbiguousComma(text: string, { op, known = [] }: Comparison): string | undefined {
   const [, whole, decimals] = withComma.exec(text) ?? []
   if (!ofOneValue.has(op) || whole === undefined || areTexts(known)) return undefined
   return `must be written as ${whole}.${decimals}, or as ${whole}, ${decimals} for two values`
@@ -78,14 +78,15 @@ export function formatValues(values: readonly Json[], { op }: Comparison): strin
   const items = values.map((value) => {
     if (typeof value !== 'string') return JSON.stringify(value)
     const isPlain =
-      (isText || (plainValue(value) === value && !isCapitalBoolean(value))) && !(ofLists.has(op) && /^[[(]/.test(value))
+      (isText || (parsePlainValue(value) === value && !isCapitalBoolean(value))) &&
+      !(ofLists.has(op) && /^[[(]/.test(value))
     return isPlain ? formatList([value], '') : quote(value)
   })
   return items.join(', ')
 }
 
 /** Returns the values that conditions anywhere in the rules compare an attribute with. */
-export function comparedValues(rules: unknown, attribute: string): Json[] {
+export function listComparedValues(rules: unknown, attribute: string): Json[] {
   const found: Json[] = []
   JSON.stringify(rules, (_name, part) => {
     if (isObject(part) && part.attribute === attribute && Array.isArray(part.values)) found.push(...part.values)
@@ -105,7 +106,7 @@ function isCapitalBoolean(text: string): boolean {
 }
 
 /** Parses a boolean or number only in its canonical JSON form, because `2.10`, `007` and `1e3` are versions or IDs. */
-export function plainValue(text: string): Json {
+export function parsePlainValue(text: string): Json {
   if (text === 'true' || text === 'false') return text === 'true'
   const value = parseJson(text)
   return typeof value === 'number' && String(value) === text ? value : text
@@ -115,11 +116,11 @@ export function plainValue(text: string): Json {
 export function parseTyped(text: string, type: FlagType): Json | undefined {
   if (type === 'string') return text
   if (type === 'json') return parseJson(text) ?? text
-  const value = type === 'number' ? numberIn(text) : parseJson(text.trim().toLowerCase())
+  const value = type === 'number' ? parseJsonNumber(text) : parseJson(text.trim().toLowerCase())
   return typeof value === type ? value : undefined
 }
 
-function numberIn(text: string): number | undefined {
+function parseJsonNumber(text: string): number | undefined {
   const value = parseJson(text)
   return typeof value === 'number' ? value : parseNumber(text)
 }
@@ -127,7 +128,7 @@ function numberIn(text: string): number | undefined {
 /** Returns the type of a flag whose variations have these values. */
 export function typeOfValues(texts: readonly string[]): FlagType {
   if (texts.some((text) => typeof (parseJson(text) ?? '') === 'object')) return 'json'
-  const types = new Set(texts.map((text) => typeof plainValue(text)))
+  const types = new Set(texts.map((text) => typeof parsePlainValue(text)))
   return types.size === 1 ? ([...types][0] as FlagType) : 'string'
 }
 
@@ -135,7 +136,7 @@ export function typeOfValues(texts: readonly string[]): FlagType {
  * Returns the type that all values have, if there is one. Lists and null have no type of their own. A bigint is a
  * number with too many digits, which later checks report.
  */
-export function commonType(values: readonly Json[]): FlagType | undefined {
+export function findCommonType(values: readonly Json[]): FlagType | undefined {
   const types = new Set(values.map((value: unknown) => (isObject(value) ? 'json' : typeof value)))
   if (types.delete('bigint')) types.add('number')
   const [type] = types

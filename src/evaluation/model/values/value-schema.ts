@@ -1,23 +1,29 @@
 import type { InputIssue } from '../../../base/errors.ts'
 import type { FlagDefinition } from '../model.ts'
-import { differences, jsonSchemaSchema } from './json-schema.ts'
-import { shapeIssues } from './shape-issues.ts'
+import { findSchemaViolations, jsonSchemaSchema } from './json-schema.ts'
+import { toShapeIssues } from './shape-issues.ts'
 import { joinPath } from './well-formed.ts'
 
 /** Maximum product of the nested values of a schema and of a value: about 100 ms. */
 const workMax = 1_000_000
 
 /** Checks the variations of a flag against its JSON Schema. */
-export function valueIssues({ schema, variations }: Pick<FlagDefinition, 'schema' | 'variations'>): InputIssue[] {
+export function checkVariationValues({
+  schema,
+  variations,
+}: Pick<FlagDefinition, 'schema' | 'variations'>): InputIssue[] {
   if (schema === undefined) return []
   const { data, error } = jsonSchemaSchema.safeParse(schema)
   if (data === undefined)
-    return shapeIssues(error).map(({ path, message }) => ({ path: path === '' ? 'schema' : `schema.${path}`, message }))
+    return toShapeIssues(error).map(({ path, message }) => ({
+      path: path === '' ? 'schema' : `schema.${path}`,
+      message,
+    }))
   const size = countValues(schema)
   return Object.entries(variations).flatMap(([name, value]) => {
     const path = joinPath('variations', name)
     if (size * countValues(value) > workMax) return [{ path, message: 'is too large to check with the schema' }]
-    return differences(data, value, path)
+    return findSchemaViolations(data, value, path)
   })
 }
 

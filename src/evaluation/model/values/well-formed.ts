@@ -5,11 +5,11 @@ import type { InputIssue } from '../../../base/errors.ts'
  * could overflow the stack. Returns the first issue, or undefined.
  */
 export function findIllFormed(root: unknown, depthMax: number): InputIssue | undefined {
-  return isWellFormed(root, depthMax) ? undefined : illFormedParts(root, depthMax).next().value
+  return isWellFormed(root, depthMax) ? undefined : listIllFormedParts(root, depthMax).next().value
 }
 
 /** Yields all issues that `findIllFormed` can find. */
-export function* illFormedParts(root: unknown, depthMax: number): Generator<InputIssue, undefined> {
+export function* listIllFormedParts(root: unknown, depthMax: number): Generator<InputIssue, undefined> {
   if (isWellFormed(root, depthMax)) return
   // Determines the path only after an issue was found, because this takes ten times as long.
   const pending: { value: unknown; path: string; depth: number }[] = [{ value: root, path: '', depth: 0 }]
@@ -30,13 +30,13 @@ export function* illFormedParts(root: unknown, depthMax: number): Generator<Inpu
  * Returns a copy that fixes most of what `findIllFormed` reports. A lone surrogate becomes U+FFFD, as in UTF-8,
  * `__proto__` is dropped, and anything nested deeper than `levels` becomes null.
  */
-export function repaired(value: unknown, levels: number): unknown {
+export function repairJson(value: unknown, levels: number): unknown {
   if (typeof value === 'string') return value.toWellFormed()
   if (typeof value !== 'object' || value === null) return value
   if (levels < 1) return null
-  if (Array.isArray(value)) return value.map((item) => repaired(item, levels - 1))
+  if (Array.isArray(value)) return value.map((item) => repairJson(item, levels - 1))
   const entries = Object.entries(value).filter(([name]) => name !== '__proto__')
-  return Object.fromEntries(entries.map(([name, own]) => [name.toWellFormed(), repaired(own, levels - 1)]))
+  return Object.fromEntries(entries.map(([name, own]) => [name.toWellFormed(), repairJson(own, levels - 1)]))
 }
 
 /** The recursion is limited by `levels`. */
@@ -85,7 +85,7 @@ export function joinPath(path: string, name: string): string {
 }
 
 /** Formats the path of a zod error in the same way. */
-export function pathText(path: readonly PropertyKey[]): string {
+export function formatPath(path: readonly PropertyKey[]): string {
   let text = ''
   for (const step of path) text = typeof step === 'number' ? `${text}[${step}]` : joinPath(text, String(step))
   return text

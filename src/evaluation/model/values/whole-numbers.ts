@@ -38,7 +38,7 @@ export function parseDefinition(text: string, warn?: (warning: string) => void):
  * Like `parseExactly`, but returns unsafe integers as digit strings. For contexts and other data that is not stored.
  */
 export function parseDigits(text: string): unknown {
-  return longNumber.test(text) ? parseJson(JSON.stringify(parseJson(text, exactly), digitsOf)) : parseJson(text)
+  return longNumber.test(text) ? parseJson(JSON.stringify(parseJson(text, exactly), replaceNonJson)) : parseJson(text)
 }
 
 /** Older versions of Node.js do not pass the source text. */
@@ -73,6 +73,6 @@ export function findLongNumber(value: unknown, path = ''): InputIssue | undefine
 }
 
 /** A `JSON.stringify` replacer that writes a `bigint` as a digit string, and a Set or Map as its contents. */
-export function digitsOf(_name: string, value: unknown): unknown {
+export function replaceNonJson(_name: string, value: unknown): unknown {
   return typeof value === 'bigint' ? String(value) : withoutCollection(value)
 }

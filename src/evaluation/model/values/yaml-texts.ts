@@ -55,7 +55,7 @@ function hasLeadingZero(node: unknown): node is Scalar & { readonly source: stri
 /** Replaces the numbers with leading zeros in a condition by their texts, or adds the texts. */
 function compareWithTexts(list: YAMLSeq, ancestors: Ancestors): void {
   const [condition, property] = ancestors.slice(-2)
-  const op = isMap(condition) && nameOf(property) === 'values' ? String(condition.get('op')) : ''
+  const op = isMap(condition) && readPropertyName(property) === 'values' ? String(condition.get('op')) : ''
   const isEqual = ofEqualValues.has(op)
   if (!isEqual && !comparesTexts(op)) return
   // The id of a user is always a text, as in `included`.
@@ -69,22 +69,22 @@ function compareWithTexts(list: YAMLSeq, ancestors: Ancestors): void {
 
 /** True in the places that refer to a variation. */
 function isName(position: number | string | null, ancestors: Ancestors): boolean {
-  const names = namesOf(ancestors)
+  const names = listPropertyNames(ancestors)
   const name = names.at(-1) ?? ''
   if (name === 'variations') return typeof position === 'number' && !isListOfValues(position, ancestors)
   return ofNames.has(name) || names.at(-3) === 'overrides'
 }
 
 /** Returns the names of the properties around a value. Skips a list in `targeting`: the rules of GO Feature Flag. */
-function namesOf(ancestors: Ancestors): string[] {
+function listPropertyNames(ancestors: Ancestors): string[] {
   return ancestors.flatMap((node) => {
-    const name = nameOf(node)
+    const name = readPropertyName(node)
     return name === undefined || (name === 'targeting' && isSeq((node as Pair).value)) ? [] : name
   })
 }
 
 function isForTexts(position: number | string | null, ancestors: Ancestors): boolean {
-  const names = namesOf(ancestors)
+  const names = listPropertyNames(ancestors)
   const name = names.pop() ?? ''
   // A list of variations contains their names.
   if (name === 'variations' && typeof position === 'number') return true
@@ -103,9 +103,9 @@ function isListOfValues(position: number | string | null, ancestors: Ancestors):
 /** True in the value of a variation of a flag with the type `string`. */
 function isOfTextFlag(ancestors: Ancestors): boolean {
   const [flag, variations] = ancestors.slice(-4)
-  return isMap(flag) && nameOf(variations) === 'variations' && flag.get('type') === 'string'
+  return isMap(flag) && readPropertyName(variations) === 'variations' && flag.get('type') === 'string'
 }
 
-function nameOf(node: unknown): string | undefined {
+function readPropertyName(node: unknown): string | undefined {
   return isPair(node) ? String(isScalar(node.key) ? node.key.value : node.key) : undefined
 }

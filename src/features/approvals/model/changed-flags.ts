@@ -1,5 +1,5 @@
 import type { FlagDefinition } from '../../../evaluation/model/model.ts'
-import { rolloutIn, stepsMs } from '../../../evaluation/model/served.ts'
+import { findDefaultRollout, listStepTimes } from '../../../evaluation/model/served.ts'
 import { sameJson } from '../../../evaluation/model/values/same-json.ts'
 
 /** Changes of flags and segments, with the environments that they affect, such as a proposal. */
@@ -30,8 +30,8 @@ export function addedStepsMs(
   after: FlagDefinition,
   environment: string,
 ): readonly number[] {
-  const held = new Set(before && stepsMs(before, environment))
-  return stepsMs(after, environment).filter((atMs) => !held.has(atMs))
+  const held = new Set(before && listStepTimes(before, environment))
+  return listStepTimes(after, environment).filter((atMs) => !held.has(atMs))
 }
 
 /** True if a change adds steps that are later than a time, or that wait for evidence. */
@@ -39,6 +39,6 @@ export function addsSteps(
   { before, after, environment }: ReturnType<typeof changedFlags>[number],
   atMs: number,
 ): boolean {
-  const [former, steps] = [before, after].map((flag) => flag && rolloutIn(flag, environment)?.waitingSteps)
+  const [former, steps] = [before, after].map((flag) => flag && findDefaultRollout(flag, environment)?.waitingSteps)
   return steps ? !sameJson(former, steps) : addedStepsMs(before, after, environment).some((stepMs) => stepMs > atMs)
 }

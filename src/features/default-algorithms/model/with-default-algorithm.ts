@@ -1,7 +1,7 @@
 import { isDefaultStickiness } from '../../../authoring/edits/default-stickiness.ts'
 import { findPredecessor, findRollout, needsOwnHash } from '../../../authoring/edits/keep-hashes.ts'
 import { isObject } from '../../../base/is-object.ts'
-import { defaultEnvironment, settingsIn } from '../../../evaluation/model/effective-settings.ts'
+import { defaultEnvironment, getEffectiveSettings } from '../../../evaluation/model/effective-settings.ts'
 import type {
   FlagDefinition,
   Rollout,
@@ -28,7 +28,7 @@ export function withDefaultAlgorithm(
   algorithm: DefaultAlgorithm,
 ): FlagDefinition {
   function completed<Holder extends Targeting>(holder: Holder, environment: string): Holder {
-    const former = stored ? settingsIn(stored, environment).targeting : {}
+    const former = stored ? getEffectiveSettings(stored, environment).targeting : {}
     function complete(serve: Serve, rule?: Rule): Serve {
       const rollout = findRollout(serve)
       if (!rollout) return serve

@@ -2,7 +2,7 @@ import { BoundedCache } from '../../../base/cache/bounded-cache.ts'
 import type { RegisterChange } from '../../../base/register.ts'
 import { type CounterSource, counterKey, parseCounterKey, type RunId } from '../../../counters/counter-register.ts'
 import { readJson, writeJson } from '../../../counters/json-value.ts'
-import { similarEvent } from '../../../evaluation/model/values/similar-names.ts'
+import { findSimilarEvent } from '../../../evaluation/model/values/similar-names.ts'
 
 const kind = 'events'
 const hourMs = 3_600_000
@@ -48,7 +48,7 @@ export class ArrivedEvents implements CounterSource {
 
   /** Returns an event of this environment that is probably meant, or undefined. */
   similarTo(namespace: string, environment: string, event: string): string | undefined {
-    return similarEvent(this.namesIn(namespace, environment), event)
+    return findSimilarEvent(this.namesIn(namespace, environment), event)
   }
 
   /** Takes a register from a peer or from the disk. Ignores other kinds. */

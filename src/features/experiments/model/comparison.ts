@@ -1,9 +1,9 @@
 import { stampToWallMs } from '../../../base/register.ts'
 import { parseInstant } from '../../../evaluation/compile/time/instant.ts'
-import { defaultEnvironment, environmentsWith } from '../../../evaluation/model/effective-settings.ts'
+import { defaultEnvironment, listOverridingEnvironments } from '../../../evaluation/model/effective-settings.ts'
 import type { Flag, Guard, OutcomeEvent, Rollout, WaitingSteps } from '../../../evaluation/model/model.ts'
-import { pendingSteps } from '../../../evaluation/model/pending-steps.ts'
-import { rolloutIn } from '../../../evaluation/model/served.ts'
+import { listPendingSteps } from '../../../evaluation/model/pending-steps.ts'
+import { findDefaultRollout } from '../../../evaluation/model/served.ts'
 import type { LastWrites } from '../../../evaluation/ruleset/assemble-flag.ts'
 import type { Ruleset } from '../../../evaluation/ruleset/ruleset.ts'
 
@@ -71,7 +71,7 @@ export function guardedIn(
   // A user who enables a rollout again after a guard has stopped it starts without evidence. All other changes keep it.
   const { key, createdAt, ...written } = originOf(flag, environment)
   const since = guards.map((guard) => (guard.then === 'off' ? written.switch : (written.began ?? written.targeting)))
-  const endsMs = endMsOf(rolloutIn(flag, environment) as Rollout)
+  const endsMs = endMsOf(findDefaultRollout(flag, environment) as Rollout)
   const epoch = [environment, createdAt, 'guards', all, since]
   return { ...comparison('guards', { ...flag, key }, epoch, all, sha256), endsMs }
 }
@@ -91,9 +91,9 @@ export function stepIn(
   environment: string,
   { originOf, sha256 }: ComparisonDeps,
 ): StepComparison | undefined {
-  const rollout = rolloutIn(flag, environment)
-  if (!rollout?.waitingSteps || pendingSteps(rollout, 0).length === 0) return undefined
-  const owner = environmentsWith(flag, 'fallthrough').includes(environment) ? environment : defaultEnvironment
+  const rollout = findDefaultRollout(flag, environment)
+  if (!rollout?.waitingSteps || listPendingSteps(rollout, 0).length === 0) return undefined
+  const owner = listOverridingEnvironments(flag, 'fallthrough').includes(environment) ? environment : defaultEnvironment
   const { key, switch: switched = '', targeting = '', edited = targeting } = originOf(flag, owner)
   const startMs = stampToWallMs(switched > edited ? switched : edited)
   const counted = comparison('step', { ...flag, key }, [owner, 'step', switched, edited], [], sha256)
@@ -122,14 +122,14 @@ export function judgedUntilMs({ endsMs = Number.POSITIVE_INFINITY }: Comparison)
 
 /** Returns the active guards in an environment. */
 export function guardsIn(flag: Flag, environment: string): readonly Guard[] {
-  return rolloutIn(flag, environment)?.guards ?? []
+  return findDefaultRollout(flag, environment)?.guards ?? []
 }
 
 /**
  * Returns the comparison of a bandit in an environment, or undefined without one. It continues when the weights change.
  */
 export function banditIn(flag: Flag, environment: string, sha256: Sha256): Comparison | undefined {
-  const bandit = rolloutIn(flag, environment)?.bandit
+  const bandit = findDefaultRollout(flag, environment)?.bandit
   if (!bandit) return undefined
   const { event: name, better = 'up', windowMs } = bandit
   const events: OutcomeEvent[] = [{ name, kind: 'conversion', better, ...(windowMs !== undefined && { windowMs }) }]

@@ -3,7 +3,7 @@ import { sampledVariationsMax } from '../../../base/limits.ts'
 import type { Steps } from '../../../base/pauses/steps.ts'
 import { type Cell, clientReason, missingReason } from '../../../counters/evaluations/cells.ts'
 import { parseInstant } from '../../../evaluation/compile/time/instant.ts'
-import { settingsIn } from '../../../evaluation/model/effective-settings.ts'
+import { getEffectiveSettings } from '../../../evaluation/model/effective-settings.ts'
 import type { Flag } from '../../../evaluation/model/model.ts'
 import { clientsOf } from '../../usage/model/clients.ts'
 import type { TakeCount } from '../../usage/model/read-counts.ts'
@@ -82,7 +82,7 @@ type Cause = Pick<MissingData, 'missing' | 'message'>
 
 /** Returns whether a percentage can decide who gets which variation. */
 function hasPercentage(flag: Flag, environment: string): boolean {
-  const { fallthrough, rules = [] } = settingsIn(flag, environment).targeting
+  const { fallthrough, rules = [] } = getEffectiveSettings(flag, environment).targeting
   return [fallthrough, ...rules.map(({ serve }) => serve)].some((serve) => serve && 'rollout' in serve)
 }
 

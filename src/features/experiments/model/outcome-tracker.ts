@@ -1,7 +1,7 @@
 import { sampledVariationsMax } from '../../../base/limits.ts'
 import { mapInSteps, type Steps } from '../../../base/pauses/steps.ts'
 import type { OutcomeObserver, Tracked, TrackedOutcome, Trust } from '../../../counters/outcome-observer.ts'
-import { type Assignment, assignmentOf, type Weights } from '../../../evaluation/compile/serve/split.ts'
+import { type Assignment, findAssignment, type Weights } from '../../../evaluation/compile/serve/split.ts'
 import type { Evaluation, Flag, FlagDefinition } from '../../../evaluation/model/model.ts'
 import { exposureEvent } from '../../../evaluation/model/names.ts'
 import type { CompiledFlag, Ruleset } from '../../../evaluation/ruleset/ruleset.ts'
@@ -219,7 +219,7 @@ export class OutcomeTracker implements OutcomeObserver {
     if (!flag) return false
     const evaluation = this.#evaluationOf(flag, outcome, exposure.variation, nowMs)
     if (evaluation.reason !== 'SPLIT' || evaluation.variation !== exposure.variation) return false
-    const assignment = assignmentOf(evaluation, context, nowMs)
+    const assignment = findAssignment(evaluation, context, nowMs)
     if (assignment) this.served(flag, assignment, nowMs, { decides })
     return true
   }
@@ -234,7 +234,7 @@ export class OutcomeTracker implements OutcomeObserver {
     const matches = yield* mapInSteps(items, (item) => {
       const { event, value, context, decides } = item.outcome
       const evaluation = this.#evaluationOf(flag, item.outcome, undefined, nowMs)
-      const assignment = assignmentOf(evaluation, context, nowMs)
+      const assignment = findAssignment(evaluation, context, nowMs)
       const served = assignment ? this.#servedBy(flag, assignment, nowMs, { decides }) : []
       if (served.length > 0) item.result = 'taken'
       if (guards && decides !== false && (evaluation.subjectMissing || served.some(isUnmatched)))

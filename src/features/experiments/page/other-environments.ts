@@ -1,7 +1,7 @@
 import { hasExperiment } from '../../../authoring/edits/variations-in-effect.ts'
 import { isProduction } from '../../../base/production.ts'
 import { environment, environments } from '../../../dashboard/state/scope.ts'
-import { settingsIn } from '../../../evaluation/model/effective-settings.ts'
+import { getEffectiveSettings } from '../../../evaluation/model/effective-settings.ts'
 import type { Flag } from '../../../evaluation/model/model.ts'
 import { canBeOn } from '../../../evaluation/model/stop.ts'
 /** Returns the environments other than the selected one that can have results for the flag's experiment. */
@@ -11,6 +11,6 @@ export function listOtherEnvironments(flag: Flag): readonly string[] {
     (name) =>
       name !== environment.value &&
       flag.experiment &&
-      (isProduction(name) || (hasExperiment(flag, name) && canBeOn(settingsIn(flag, name)))),
+      (isProduction(name) || (hasExperiment(flag, name) && canBeOn(getEffectiveSettings(flag, name)))),
   )
 }

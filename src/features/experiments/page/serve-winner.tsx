@@ -10,7 +10,7 @@ import { environment, isProduction } from '../../../dashboard/state/scope.ts'
 import { showProblem } from '../../../dashboard/state/toast.ts'
 import { showWritten } from '../../../dashboard/state/undo.ts'
 import { patchFlag } from '../../../dashboard/state/writes.ts'
-import { patchIn } from '../../../evaluation/model/effective-settings.ts'
+import { toFlagPatch } from '../../../evaluation/model/effective-settings.ts'
 import { listOtherEnvironments } from './other-environments.ts'
 import { experimentTexts as t } from './texts.ts'
 
@@ -31,7 +31,7 @@ export function ServeWinner({ flag, variation, isEarly }: ServeWinnerProps) {
   const production = affected.filter(isProduction)
   // By default, the experiment continues if production does not get the winner.
   const isEnding = wantsToEnd ?? others.filter(isProduction).every((one) => affected.includes(one))
-  const patch = { ...patchIn(name, { fallthrough: { variation } }), ...(isEnding && { experiment: null }) }
+  const patch = { ...toFlagPatch(name, { fallthrough: { variation } }), ...(isEnding && { experiment: null }) }
   async function serve(reason: string): Promise<void> {
     try {
       await patchFlag(flag.key, patch, { query: { reason }, headers: { 'if-match': `"${flag.version}"` } })

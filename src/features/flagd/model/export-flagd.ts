@@ -1,6 +1,6 @@
 import { isObject } from '../../../base/is-object.ts'
 import { compileAllocations } from '../../../evaluation/compile/time/schedule.ts'
-import { type EffectiveSettings, settingsIn } from '../../../evaluation/model/effective-settings.ts'
+import { type EffectiveSettings, getEffectiveSettings } from '../../../evaluation/model/effective-settings.ts'
 import type { FlagDefinition, Json, Rollout, Serve, Weight } from '../../../evaluation/model/model.ts'
 import { bucketsCount } from '../../../evaluation/model/names.ts'
 import { type Variations, weightWithoutSubject } from '../../../evaluation/model/without-subject.ts'
@@ -66,7 +66,7 @@ class FlagdExport {
 
   constructor(flag: FlagDefinition, environment: string, source: ExportSource, hasStrictIn: boolean) {
     this.#flag = { ...flag, variations: exportedVariations(flag, environment) }
-    this.#settings = withoutPastSteps(settingsIn(flag, environment), source.nowMs)
+    this.#settings = withoutPastSteps(getEffectiveSettings(flag, environment), source.nowMs)
     this.#dialect = this.#dialectOf(hasStrictIn)
     this.#logic = new FlagLogic(source, environment, this.#dialect)
   }
@@ -202,7 +202,7 @@ function sharesOf(rollout: Rollout, subject: Json | undefined, dialect: FlagDial
   return subject === undefined || bucketBy !== undefined ? shares : { if: [targetingKey, shares, null] }
 }
 
-/** Restores the parts from which `weightsOfParts` calculated the weights, in the smallest whole numbers. */
+/** Restores the parts from which `partsToWeights` calculated the weights, in the smallest whole numbers. */
 function partsOf(weights: readonly Weight[], buckets = bucketsCount): [variation: string, parts: number][] {
   const { ends } = compileAllocations({ weights }, () => undefined)[0] as { readonly ends: readonly number[] }
   const borders = ends.map((end) => Math.ceil((end * buckets) / bucketsCount))

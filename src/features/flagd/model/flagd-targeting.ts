@@ -1,4 +1,4 @@
-import { type PartShare, weightsOfParts } from '../../../evaluation/compile/vendors/parts.ts'
+import { type PartShare, partsToWeights } from '../../../evaluation/compile/vendors/parts.ts'
 import { isCatchAll, lacksUserId } from '../../../evaluation/model/catch-all.ts'
 import type { Json, Rollout, Rule, Serve, Targeting } from '../../../evaluation/model/model.ts'
 import { bucketsCount } from '../../../evaluation/model/names.ts'
@@ -82,7 +82,7 @@ function rolloutOf(result: Json): Rollout | undefined {
   const bucketBy = bucketByOf(fractional[0])
   const shares = (bucketBy === undefined ? fractional : fractional.slice(1)).map(shareOf)
   if (!shares.every((share) => share !== undefined)) return undefined
-  const found = weightsOfParts(shares)
+  const found = partsToWeights(shares)
   if (!found) return undefined
   const { weights, parts } = found
   return {

@@ -2,7 +2,7 @@ import type { Warning } from '../../../authoring/warnings/warning.ts'
 import type { InputIssue } from '../../../base/errors.ts'
 import { defaultEnvironment } from '../../../evaluation/model/effective-settings.ts'
 import type { Json } from '../../../evaluation/model/model.ts'
-import { commonType } from '../../../evaluation/model/values/typed-values.ts'
+import { findCommonType } from '../../../evaluation/model/values/typed-values.ts'
 import { joinPath, withoutUndefined } from '../../../evaluation/model/values/well-formed.ts'
 import { flagdForm } from '../../../formats/json-logic/flagd-forms.ts'
 import { readVendor, type Translated, type TranslatedDocument } from '../../../formats/read-vendor.ts'
@@ -63,7 +63,7 @@ function translateFlag(key: string, flag: FlagdFlag, { document, origin, faults 
     : resolveReferences(targeting, $evaluators, `${origin}.targeting`, faults)
   const definition = withoutUndefined({
     key,
-    type: commonType(Object.values(variants)) ?? 'json',
+    type: findCommonType(Object.values(variants)) ?? 'json',
     description: description ?? undefined,
     metadata: Object.keys(metadata).length > 0 ? metadata : undefined,
     variations: variants,

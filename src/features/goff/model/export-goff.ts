@@ -1,6 +1,6 @@
 import { isObject } from '../../../base/is-object.ts'
 import { parseInstant } from '../../../evaluation/compile/time/instant.ts'
-import { type EffectiveSettings, settingsIn } from '../../../evaluation/model/effective-settings.ts'
+import { type EffectiveSettings, getEffectiveSettings } from '../../../evaluation/model/effective-settings.ts'
 import type { Condition, FlagDefinition, Json, Rollout, Rule, Serve } from '../../../evaluation/model/model.ts'
 import { bucketsCount } from '../../../evaluation/model/names.ts'
 import { sameJson } from '../../../evaluation/model/values/same-json.ts'
@@ -38,7 +38,7 @@ export function exportGoff(
     const types = new Set(Object.values(variations).map((value) => (Array.isArray(value) ? 'list' : typeof value)))
     if (types.size > 1 || Object.values(variations).includes(null))
       throw new Inexpressible('its values have several types, or one is null')
-    const settings = withoutPastSteps(settingsIn(flag, environment), source.nowMs)
+    const settings = withoutPastSteps(getEffectiveSettings(flag, environment), source.nowMs)
     const version = tags.find((tag) => tag.startsWith('version:'))?.slice('version:'.length)
     return {
       variations,

@@ -1,4 +1,4 @@
-import { weightsOfParts } from '../../../evaluation/compile/vendors/parts.ts'
+import { partsToWeights } from '../../../evaluation/compile/vendors/parts.ts'
 import type { Bucketing, Rollout, Serve, Weight } from '../../../evaluation/model/model.ts'
 import { bucketsCount } from '../../../evaluation/model/names.ts'
 import { toBasisPoints } from '../../../evaluation/model/values/percentage.ts'
@@ -30,7 +30,7 @@ function splitOf(percentage: Readonly<Record<string, number>>, bucketing: Bucket
   if (shares.some(({ parts }) => Math.abs(parts - Math.round(parts)) > 1e-6))
     return { within, message: 'has a share with more than two decimals, and a bucket here is 0.01 %' }
   const whole = shares.map(({ variation, parts }) => ({ variation, parts: Math.round(parts) }))
-  const found = weightsOfParts(whole)
+  const found = partsToWeights(whole)
   if (!found) return { within, message: 'must sum to more than 0 and to at most 100' }
   const { weights, parts } = found
   if (!sumsExactly(Object.values(percentage), parts))

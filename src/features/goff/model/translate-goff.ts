@@ -5,7 +5,7 @@ import { conditionsMax } from '../../../base/limits.ts'
 import { parseInstant } from '../../../evaluation/compile/time/instant.ts'
 import { defaultEnvironment } from '../../../evaluation/model/effective-settings.ts'
 import type { Condition, Json, Rule, Serve } from '../../../evaluation/model/model.ts'
-import { commonType } from '../../../evaluation/model/values/typed-values.ts'
+import { findCommonType } from '../../../evaluation/model/values/typed-values.ts'
 import { joinPath, withoutUndefined } from '../../../evaluation/model/values/well-formed.ts'
 import { allOf, always } from '../../../formats/join-conditions.ts'
 import { readVendor, type Translated, type TranslatedDocument } from '../../../formats/read-vendor.ts'
@@ -59,7 +59,7 @@ function translateFlag(key: string, flag: GoffFlag, issues: InputIssue[]): Trans
   const variations = translation.variations()
   const definition = withoutUndefined({
     key,
-    type: commonType(Object.values(variations)) ?? 'json',
+    type: findCommonType(Object.values(variations)) ?? 'json',
     metadata: Object.keys(metadata).length > 0 ? metadata : undefined,
     tags: flag.version === undefined || flag.version === null ? undefined : [`version:${flag.version}`],
     variations,

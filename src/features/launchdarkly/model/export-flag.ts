@@ -1,7 +1,7 @@
 import { parseInstant } from '../../../evaluation/compile/time/instant.ts'
-import { isOnAt, weightsInForce } from '../../../evaluation/compile/time/schedule.ts'
-import { isForPages } from '../../../evaluation/model/available-to.ts'
-import { settingsIn } from '../../../evaluation/model/effective-settings.ts'
+import { computeCurrentWeights, isOnAt } from '../../../evaluation/compile/time/schedule.ts'
+import { isAvailableToBrowsers } from '../../../evaluation/model/available-to.ts'
+import { getEffectiveSettings } from '../../../evaluation/model/effective-settings.ts'
 import { isCompared } from '../../../evaluation/model/is-compared.ts'
 import type {
   Condition,
@@ -35,12 +35,12 @@ const hasSubject: Condition = { attribute: 'targetingKey', op: 'exists' }
  */
 export function exportFlag(flag: Flag, environment: string, source: ExportSource): FlagExport | string {
   try {
-    const settings = settingsIn(flag, environment)
+    const settings = getEffectiveSettings(flag, environment)
     const writer = new ClauseWriter()
     const isOn = isOnAt(settings, source.nowMs)
     const decision = isOn ? decisionOf(flag, environment, writer, source) : undefined
     const off = isOn && !decision ? undefined : settings.targeting.offVariation
-    const isForClients = isForPages(flag)
+    const isForClients = isAvailableToBrowsers(flag)
     const exported: ExportedFlag = {
       key: flag.key,
       salt: decision?.salt ?? flag.key,
@@ -71,7 +71,7 @@ type Decision = Pick<ExportedFlag, 'salt' | 'prerequisites' | 'rules' | 'fallthr
 /** Returns what decides while the flag is on, or undefined if all contexts get the default value of the caller. */
 function decisionOf(flag: Flag, environment: string, writer: ClauseWriter, source: ExportSource): Decision | undefined {
   const { nowMs } = source
-  const { targeting } = settingsIn(flag, environment)
+  const { targeting } = getEffectiveSettings(flag, environment)
   const { overrides = {}, rules = [], fallthrough, offVariation, prerequisites = [] } = targeting
   const names = Object.keys(flag.variations)
   const compared = (condition: Condition, serve: Serve) => {
@@ -149,7 +149,7 @@ function servedBy(
   if (!('rollout' in serve)) throw new Inexpressible('it serves by an expression')
   const { bucketBy = 'targetingKey', salt } = serve.rollout
   const seed = salts.seedOf(salt)
-  const variations = weightsInForce(serve.rollout, nowMs).map(({ variation, weight }) => {
+  const variations = computeCurrentWeights(serve.rollout, nowMs).map(({ variation, weight }) => {
     return { variation: names.indexOf(variation), weight: Math.round(weight * partsABasisPoint) }
   })
   const places = placesOf(String(bucketBy))
@@ -180,7 +180,7 @@ function casesOf(condition: Condition, serve: Serve, flag: Variations, nowMs: nu
   if ((rollout.coverage ?? bucketsCount) < bucketsCount || isMoving(rollout, nowMs))
     throw new Inexpressible('its rollout has a gradual schedule or a coverage')
   if (rollout.algorithm === 'launchdarkly') return [{ if: condition, serve }]
-  const weights = weightsInForce(rollout, nowMs)
+  const weights = computeCurrentWeights(rollout, nowMs)
   const [only, ...others] = weights.filter(({ weight }) => weight > 0)
   const withoutSubject = weightWithoutSubject(weights, flag)
   if (!only || !withoutSubject || others.length > 0 || (rollout.algorithm ?? 'flags') !== 'flags')
@@ -203,7 +203,7 @@ function prerequisiteOf({ flag: key, variations, enabled }: Prerequisite, enviro
   if (!parent) throw new Inexpressible(`there is no flag "${key}", which it depends on`)
   const [only, ...others] = variations
   if (only === undefined || others.length > 0) throw new Inexpressible(`it depends on several variations of "${key}"`)
-  const settings = settingsIn(parent, environment)
+  const settings = getEffectiveSettings(parent, environment)
   const canBeOff = settings.switchSchedule.length > 0 || !settings.enabled
   if (!enabled && canBeOff && only === settings.targeting.offVariation)
     throw new Inexpressible(`it depends on the off variation of "${key}", which LaunchDarkly ignores while it is off`)

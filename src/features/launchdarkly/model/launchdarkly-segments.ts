@@ -1,7 +1,7 @@
 import type { InputIssue } from '../../../base/errors.ts'
 import type { Condition, SegmentDefinition } from '../../../evaluation/model/model.ts'
 import { joinPath, withoutUndefined } from '../../../evaluation/model/values/well-formed.ts'
-import { digitsOf } from '../../../evaluation/model/values/whole-numbers.ts'
+import { replaceNonJson } from '../../../evaluation/model/values/whole-numbers.ts'
 import { allOf, anyOf } from '../../../formats/join-conditions.ts'
 import type { Translated } from '../../../formats/read-vendor.ts'
 import { clauseCondition, keyIn, type Scope, shareCondition } from './launchdarkly-conditions.ts'
@@ -46,7 +46,7 @@ export function translateSegments({ environments, segments }: LdProject, issues:
   for (let before = -1; before !== shared.size; ) {
     before = shared.size
     for (const key of shared) {
-      const forms = translate(key, nameOf, []).map(({ definition }) => JSON.stringify(definition, digitsOf))
+      const forms = translate(key, nameOf, []).map(({ definition }) => JSON.stringify(definition, replaceNonJson))
       if (new Set(forms).size > 1) shared.delete(key)
     }
   }

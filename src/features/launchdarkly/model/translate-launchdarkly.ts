@@ -9,9 +9,9 @@ import type {
   Rule,
   Serve,
 } from '../../../evaluation/model/model.ts'
-import { commonType } from '../../../evaluation/model/values/typed-values.ts'
+import { findCommonType } from '../../../evaluation/model/values/typed-values.ts'
 import { withoutUndefined } from '../../../evaluation/model/values/well-formed.ts'
-import { digitsOf } from '../../../evaluation/model/values/whole-numbers.ts'
+import { replaceNonJson } from '../../../evaluation/model/values/whole-numbers.ts'
 import { independent } from '../../../formats/independent-settings.ts'
 import { allOf } from '../../../formats/join-conditions.ts'
 import type { Translated, TranslatedDocument } from '../../../formats/read-vendor.ts'
@@ -140,7 +140,7 @@ function translateFlag(flag: LdFlag, translation: Translation): Translated {
   const tags = [...(description.tags ?? []), ...(archived ? ['archived'] : [])]
   const definition = withoutUndefined({
     key,
-    type: commonType(flag.variations) ?? 'json',
+    type: findCommonType(flag.variations) ?? 'json',
     name: description.name?.trim().slice(0, 256) || undefined,
     description: description.description?.slice(0, 4_096) || undefined,
     tags: tags.length > 0 ? tags : undefined,
@@ -270,7 +270,7 @@ function hasFewTargets({ settings }: LdFlag): boolean {
     targets,
     contextTargets,
   ])
-  return JSON.stringify(targets, digitsOf).length <= overriddenCharactersMax
+  return JSON.stringify(targets, replaceNonJson).length <= overriddenCharactersMax
 }
 
 /**

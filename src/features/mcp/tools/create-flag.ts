@@ -1,6 +1,6 @@
 import { z } from 'zod'
 import type { Json } from '../../../evaluation/model/model.ts'
-import { commonType } from '../../../evaluation/model/values/typed-values.ts'
+import { findCommonType } from '../../../evaluation/model/values/typed-values.ts'
 import { commandText } from '../command-text.ts'
 import { key, namespace, reason, writingTool } from '../tool.ts'
 
@@ -30,7 +30,7 @@ export const createFlag = writingTool({
   adds: true,
   async plan({ namespace, reason, ...flag }) {
     const { key, variations, description, owner, expectedUntil } = flag
-    const type = flag.type ?? (variations && (commonType(Object.values(variations) as Json[]) ?? 'json'))
+    const type = flag.type ?? (variations && (findCommonType(Object.values(variations) as Json[]) ?? 'json'))
     const [first] = Object.keys(variations ?? {})
     const serving = first === undefined ? {} : { offVariation: first, fallthrough: { variation: first } }
     const named = Object.entries(variations ?? {}).map(

@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { patchIn } from '../../../evaluation/model/effective-settings.ts'
+import { toFlagPatch } from '../../../evaluation/model/effective-settings.ts'
 import { findEnvironment } from '../api.ts'
 import { requestWithImpact } from '../request-with-impact.ts'
 import { environment, key, namespace, patch, readingTool } from '../tool.ts'
@@ -19,7 +19,7 @@ export const previewChange = readingTool({
   input: z.strictObject({ key, patch, contexts: z.array(z.looseObject({})).optional(), namespace, environment }),
   list: 'results',
   async read({ key, patch, contexts = [], ...query }, api) {
-    const body = { key, patch: patchIn(query.environment, patch), contexts }
+    const body = { key, patch: toFlagPatch(query.environment, patch), contexts }
     const result = await requestWithImpact(api, { method: 'POST', path: '/whatif', query, body })
     const results = (result.results as Preview[]).filter(({ changes }) => changes)
     return { ...result, environment: await findEnvironment(api, query), contexts: contexts.length, results }

@@ -1,7 +1,11 @@
 import { z } from 'zod'
-import { settingsIn } from '../../../evaluation/model/effective-settings.ts'
+import { getEffectiveSettings } from '../../../evaluation/model/effective-settings.ts'
 import type { Flag, Guard } from '../../../evaluation/model/model.ts'
-import { fallthroughPatch, mainVariation, percentageServe } from '../../../evaluation/model/values/percentage.ts'
+import {
+  createPercentageServe,
+  findMainVariation,
+  toFallthroughPatch,
+} from '../../../evaluation/model/values/percentage.ts'
 import { ApiRejection, flagPath } from '../api.ts'
 import { environment, key, namespace, reason, version, writingTool } from '../tool.ts'
 import { plannedChange } from './change-flag.ts'
@@ -27,15 +31,15 @@ export const startRollout = writingTool({
   async plan({ key, percentage, guardEvent, variation, version, ...query }, api) {
     const found = await api.request({ method: 'GET', path: flagPath(key), query: { namespace: query.namespace } })
     const flag = found as unknown as Flag
-    const { enabled, targeting } = settingsIn(flag, query.environment ?? 'default')
-    const main = variation ?? mainVariation(flag) ?? 'on'
-    const serve = percentageServe(percentage, Object.keys(flag.variations), targeting, main)
+    const { enabled, targeting } = getEffectiveSettings(flag, query.environment ?? 'default')
+    const main = variation ?? findMainVariation(flag) ?? 'on'
+    const serve = createPercentageServe(percentage, Object.keys(flag.variations), targeting, main)
     if (typeof serve === 'string' || !('rollout' in serve)) throw new ApiRejection({ detail: `variation ${serve}.` })
     const { weights, guards = [] } = serve.rollout
     const against = weights.find((weight) => weight.variation !== main)?.variation ?? ''
     const added: readonly Guard[] = guardEvent === undefined ? [] : [{ event: guardEvent, against, [action]: 'off' }]
     const all = [...guards.filter(({ event }) => event !== guardEvent), ...added]
-    const fallthrough = fallthroughPatch({ rollout: { ...serve.rollout, ...(all.length > 0 && { guards: all }) } })
+    const fallthrough = toFallthroughPatch({ rollout: { ...serve.rollout, ...(all.length > 0 && { guards: all }) } })
     const patch = { ...(!enabled && { enabled: true }), fallthrough }
     const stop = guardEvent === undefined ? '' : `, until "${guardEvent}" becomes more frequent,`
     const effect = `Serve the variation ${main} of ${key} to ${percentage}% of users${stop}`

@@ -20,7 +20,7 @@ import { formatTable } from '../../../cli/output/table.ts'
 import { formatWriteWarnings } from '../../../cli/output/warnings-of.ts'
 import { UsageError } from '../../../config/option-parser.ts'
 import type { Flag, Guard, Rollout } from '../../../evaluation/model/model.ts'
-import { rolloutIn } from '../../../evaluation/model/served.ts'
+import { findDefaultRollout } from '../../../evaluation/model/served.ts'
 import { describeWarnings } from '../../experiments/cli/describe-warnings.ts'
 import { guardState } from '../model/guard-findings.ts'
 import { describeMetric } from '../model/metric-reading.ts'
@@ -95,10 +95,10 @@ async function noGuardsText(session: Session, key: string): Promise<string> {
   const { api, namespace, environment = 'default' } = session
   const flag = await readAvailable<Flag>(api, buildApiPath('flags', key), { namespace })
   const guarded = Object.keys(flag?.environments ?? {}).filter((name) => {
-    const rollout = flag && rolloutIn(flag, name)
+    const rollout = flag && findDefaultRollout(flag, name)
     return rollout?.guards?.length || listMetricGuards(rollout).length
   })
-  const command = flag && rolloutIn(flag, environment) ? `guards add ${key} --event` : `release ${key} --guard`
+  const command = flag && findDefaultRollout(flag, environment) ? `guards add ${key} --event` : `release ${key} --guard`
   const advice =
     guarded.length > 0
       ? `It has guards in ${joinWithAnd(guarded)}: flags-mesh guards ${key}${formatScopeOptions({ namespace, environment: guarded[0] })}`
@@ -126,7 +126,7 @@ async function findRollout(session: Session, flag: Flag): Promise<Guarded> {
   const { namespace } = session
   const { key } = flag
   const environment = await chosenEnvironment(session)
-  const rollout = rolloutIn(flag, environment)
+  const rollout = findDefaultRollout(flag, environment)
   if (rollout) return { flag, environment, rollout }
   const release = `flags-mesh release ${key} --guard error${formatScopeOptions({ namespace, environment })}`
   throw new CommandError(

@@ -1,9 +1,9 @@
 import { stampToWallMs } from '../../../base/register.ts'
 import { staggerMs } from '../../../base/stagger-ms.ts'
 import { formatInstant, parseInstant } from '../../../evaluation/compile/time/instant.ts'
-import { patchIn } from '../../../evaluation/model/effective-settings.ts'
+import { toFlagPatch } from '../../../evaluation/model/effective-settings.ts'
 import type { Bandit, Weight } from '../../../evaluation/model/model.ts'
-import { rolloutIn } from '../../../evaluation/model/served.ts'
+import { findDefaultRollout } from '../../../evaluation/model/served.ts'
 import type { Ruleset } from '../../../evaluation/ruleset/ruleset.ts'
 import type { Compared } from '../../experiments/model/comparisons-in-force.ts'
 import type { OutcomeTracker } from '../../experiments/model/outcome-tracker.ts'
@@ -34,7 +34,7 @@ export class BanditUpdater {
 
   /** Returns the change that this node should make, or undefined. The node with rank 0 is the first. */
   judge({ flag, environment, id }: Compared, nowMs: number, rank: number): FlagChange | undefined {
-    const rollout = rolloutIn(flag, environment)
+    const rollout = findDefaultRollout(flag, environment)
     if (!rollout?.bandit) return undefined
     const endMs = lastEndMs(rollout.bandit, nowMs)
     // A change of this environment's settings applies until the next slice ends.
@@ -49,7 +49,7 @@ export class BanditUpdater {
     if (!weights || weights.every(({ weight }, index) => weight === rollout.weights[index]?.weight)) return undefined
     const bandit = { ...rollout.bandit, decidedAt: formatInstant(endMs) }
     const settings = { fallthrough: { rollout: { ...rollout, weights, bandit } } }
-    const patch = patchIn(environment, settings)
+    const patch = toFlagPatch(environment, settings)
     return {
       namespace: flag.namespace,
       key: flag.key,

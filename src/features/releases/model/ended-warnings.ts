@@ -1,10 +1,10 @@
 import { hasStepsLeft } from '../../../authoring/releases/states.ts'
 import type { Warning } from '../../../authoring/warnings/warning.ts'
 import { defaultEnvironment } from '../../../evaluation/model/effective-settings.ts'
-import { renamedTo } from '../../../evaluation/model/former-key.ts'
+import { findRenameTarget } from '../../../evaluation/model/former-key.ts'
 import type { Flag, FlagDefinition } from '../../../evaluation/model/model.ts'
-import { pendingSteps } from '../../../evaluation/model/pending-steps.ts'
-import { rolloutIn, runningIn } from '../../../evaluation/model/served.ts'
+import { listPendingSteps } from '../../../evaluation/model/pending-steps.ts'
+import { findDefaultRollout, listRunningRollouts } from '../../../evaluation/model/served.ts'
 import { sameJson } from '../../../evaluation/model/values/same-json.ts'
 import { joinPath } from '../../../evaluation/model/values/well-formed.ts'
 import { mayCompare } from '../../experiments/model/comparisons-in-force.ts'
@@ -12,7 +12,7 @@ import { mayCompare } from '../../experiments/model/comparisons-in-force.ts'
 /** Warns of each environment in which a change takes the steps or the guards from a running release. */
 export function endedWarnings(before: FlagDefinition, after: FlagDefinition, nowMs: number): readonly Warning[] {
   // The release continues under the new key.
-  if (!mayCompare(before) || renamedTo(after) !== undefined) return []
+  if (!mayCompare(before) || findRenameTarget(after) !== undefined) return []
   const names = new Set([defaultEnvironment, ...Object.keys({ ...before.environments, ...after.environments })])
   return [...names].flatMap((name) => {
     const lost = lostParts(before, after, name, nowMs)
@@ -35,10 +35,10 @@ function lostParts(
   environment: string,
   nowMs: number,
 ): readonly string[] {
-  const [running] = runningIn([before as Flag], environment, nowMs)
+  const [running] = listRunningRollouts([before as Flag], environment, nowMs)
   if (!running || !(running.rollout.guards ?? running.rollout.waitingSteps)) return []
-  const next = rolloutIn(after, environment)
-  const [first, second] = pendingSteps(running.rollout, nowMs)
+  const next = findDefaultRollout(after, environment)
+  const [first, second] = listPendingSteps(running.rollout, nowMs)
   const takesLastStep = !second && sameJson(first?.weights, next?.weights)
   const losesSteps = first && !takesLastStep && !(next && hasStepsLeft(next, nowMs))
   const losesGuards = running.rollout.guards && !next?.guards

@@ -1,6 +1,6 @@
 import { findBlocker } from '../../../authoring/releases/find-blocker.ts'
 import { isSuspended, resume, suspend } from '../../../authoring/releases/states.ts'
-import { servedIn } from '../../../evaluation/model/served.ts'
+import { resolveDefaultResult } from '../../../evaluation/model/served.ts'
 import type { Ruleset } from '../../../evaluation/ruleset/ruleset.ts'
 import { changeRollout, listClockReleases } from './clock-releases.ts'
 import type { FlagChange } from './guard-stop.ts'
@@ -18,7 +18,7 @@ export function* findClockChanges(
 ): Iterable<FlagChange> {
   for (const place of listClockReleases(ruleset)) {
     const { flag, environment, rollout, release } = place
-    if (!servedIn(flag, environment, nowMs).enabled) continue
+    if (!resolveDefaultResult(flag, environment, nowMs).enabled) continue
     const blind = waiting.find(
       (one) =>
         one.flag.namespace === flag.namespace &&

@@ -1,6 +1,6 @@
 import { formatName } from '../../../authoring/description/value-text.ts'
 import { joinWithAnd, pluralize } from '../../../authoring/description/words.ts'
-import { similarEvent } from '../../../evaluation/model/values/similar-names.ts'
+import { findSimilarEvent } from '../../../evaluation/model/values/similar-names.ts'
 
 /** Users with a variation (`n`), and those of them with an event (`x`). */
 interface Outcomes {
@@ -60,7 +60,7 @@ const offeredEventsMax = 5
 /** Warns of a guard whose event is not among those that have arrived. Returns undefined if it is. */
 export function unreportedEventText(event: string, environment: string, arrived: readonly string[]) {
   if (arrived.includes(event)) return undefined
-  const similar = similarEvent(arrived, event)
+  const similar = findSimilarEvent(arrived, event)
   const isFew = arrived.length > 0 && arrived.length <= offeredEventsMax
   const others = isFew ? ` Applications report ${joinWithAnd(arrived.map(formatName))}.` : ''
   const advice = similar ? `Did you mean ${formatName(similar)}?` : `Report it with track() or POST /track.${others}`

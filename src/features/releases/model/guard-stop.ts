@@ -1,8 +1,8 @@
-import { weightsInForce } from '../../../evaluation/compile/time/schedule.ts'
-import { patchIn } from '../../../evaluation/model/effective-settings.ts'
+import { computeCurrentWeights } from '../../../evaluation/compile/time/schedule.ts'
+import { toFlagPatch } from '../../../evaluation/model/effective-settings.ts'
 import type { Flag, Rollout } from '../../../evaluation/model/model.ts'
-import { pausePatch, pendingSteps } from '../../../evaluation/model/pending-steps.ts'
-import { rolloutIn } from '../../../evaluation/model/served.ts'
+import { createPausePatch, listPendingSteps } from '../../../evaluation/model/pending-steps.ts'
+import { findDefaultRollout } from '../../../evaluation/model/served.ts'
 import type { StopAction } from '../../../evaluation/model/stop.ts'
 import type { GuardReport } from '../../experiments/model/guard-report.ts'
 import { describeRates } from './guard-findings.ts'
@@ -27,16 +27,16 @@ export interface FlagChange {
 export function stopFor(flag: Flag, environment: string, report: GuardReport, nowMs: number): FlagChange | undefined {
   const settings = report.then === 'off' ? { enabled: false } : pausedAt(flag, environment, nowMs)
   if (!settings) return undefined
-  const patch = patchIn(environment, settings)
+  const patch = toFlagPatch(environment, settings)
   const { namespace, key, version } = flag
   return { namespace, key, version, patch, reason: sentenceOf(report), stop: { action: report.then, environment } }
 }
 
 /** Returns the rollout with its current weights and without its steps, or undefined if none remain. */
 function pausedAt(flag: Flag, environment: string, nowMs: number): object | undefined {
-  const rollout = rolloutIn(flag, environment)
-  if (!rollout || pendingSteps(rollout, nowMs).length === 0) return undefined
-  return pausePatch(rollout, weightsInForce(rollout, nowMs))
+  const rollout = findDefaultRollout(flag, environment)
+  if (!rollout || listPendingSteps(rollout, nowMs).length === 0) return undefined
+  return createPausePatch(rollout, computeCurrentWeights(rollout, nowMs))
 }
 
 function sentenceOf(report: GuardReport): string {

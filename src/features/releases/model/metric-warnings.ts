@@ -2,9 +2,9 @@ import { formatMetricGuard } from '../../../authoring/description/guard-text.ts'
 import { listMetricGuards, listUnexpiredMetricGuards } from '../../../authoring/releases/metric-guards.ts'
 import type { Warning } from '../../../authoring/warnings/warning.ts'
 import { listFlagEnvironments } from '../../../evaluation/model/effective-settings.ts'
-import { renamedTo } from '../../../evaluation/model/former-key.ts'
+import { findRenameTarget } from '../../../evaluation/model/former-key.ts'
 import type { FlagDefinition } from '../../../evaluation/model/model.ts'
-import { rolloutIn } from '../../../evaluation/model/served.ts'
+import { findDefaultRollout } from '../../../evaluation/model/served.ts'
 import { fallthroughPath } from './ended-warnings.ts'
 
 /** Warns when a write removes a metric guard, or adds one that may not protect the release. */
@@ -13,15 +13,15 @@ export function* metricWarnings(
   after: FlagDefinition,
   { nowMs, hasPrometheus }: { readonly nowMs: number; readonly hasPrometheus: boolean },
 ): Iterable<Warning> {
-  if (renamedTo(after) !== undefined) return
+  if (findRenameTarget(after) !== undefined) return
   const names = listFlagEnvironments({ environments: { ...before?.environments, ...after.environments } })
   const hadQuery = (name: string, query: string) =>
-    listMetricGuards(before && rolloutIn(before, name)).some((guard) => guard.query === query)
+    listMetricGuards(before && findDefaultRollout(before, name)).some((guard) => guard.query === query)
 
   for (const name of names) {
     const warn = (message: string): Warning => ({ code: 'METRIC_GUARD', path: fallthroughPath(name), message })
-    const guards = listUnexpiredMetricGuards(rolloutIn(after, name), nowMs)
-    for (const former of listUnexpiredMetricGuards(before && rolloutIn(before, name), nowMs))
+    const guards = listUnexpiredMetricGuards(findDefaultRollout(after, name), nowMs)
+    for (const former of listUnexpiredMetricGuards(before && findDefaultRollout(before, name), nowMs))
       if (!guards.some(({ query, op }) => query === former.query && op[0] === former.op[0]))
         yield warn(`loses its metric guard ${formatMetricGuard(former)}`)
 

@@ -3,7 +3,7 @@ import { releaseState } from '../../../authoring/releases/states.ts'
 import { BoundedCache } from '../../../base/cache/bounded-cache.ts'
 import { formatInstant } from '../../../evaluation/compile/time/instant.ts'
 import type { Flag } from '../../../evaluation/model/model.ts'
-import { rolloutIn } from '../../../evaluation/model/served.ts'
+import { findDefaultRollout } from '../../../evaluation/model/served.ts'
 import { guardsIn } from '../../experiments/model/comparison.ts'
 import type { ComparisonSample } from '../../experiments/model/comparison-sample.ts'
 import type { Compared } from '../../experiments/model/comparisons-in-force.ts'
@@ -60,7 +60,7 @@ function nameRelease({ namespace, key, createdAt }: Flag, environment: string): 
 }
 
 function drawCurves(flag: Flag, environment: string, sample: ComparisonSample): readonly RateCurve[] {
-  const release = findRelease(rolloutIn(flag, environment))
+  const release = findRelease(findDefaultRollout(flag, environment))
   if (!release) return []
   const { variations, events } = sample.comparison
   const sets = [...sample.served, ...sample.converted].map((set) => ({

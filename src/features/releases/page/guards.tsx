@@ -17,7 +17,7 @@ import { showProblem } from '../../../dashboard/state/toast.ts'
 import { showWritten } from '../../../dashboard/state/undo.ts'
 import { useResponse } from '../../../dashboard/state/use-response.ts'
 import { patchFlag } from '../../../dashboard/state/writes.ts'
-import { rolloutIn, servedIn } from '../../../evaluation/model/served.ts'
+import { findDefaultRollout, resolveDefaultResult } from '../../../evaluation/model/served.ts'
 import { experimentTexts } from '../../experiments/page/texts.ts'
 import type { GuardFinding } from '../model/guard-findings.ts'
 import { describeRates } from '../model/guard-findings.ts'
@@ -31,7 +31,7 @@ import { badgeOf } from './use-guards.ts'
 /** Opens the dialog for a new guard. Shown if the flag has a percentage in the selected environment. */
 export function AddGuard({ flag }: FlagProps) {
   const [isAdding, setAdding] = useState(false)
-  const rollout = rolloutIn(flag, environment.value)
+  const rollout = findDefaultRollout(flag, environment.value)
   if (!rollout || !hasPermission('write')) return null
   return (
     <>
@@ -61,7 +61,7 @@ function GuardDialog({ flag, rollout, onClose }: GuardDialogProps) {
       environment={name}
       text={t.text}
       action={t.add}
-      isProposed={protections.value.has(name) && servedIn(flag, name, now.value).enabled}
+      isProposed={protections.value.has(name) && resolveDefaultResult(flag, name, now.value).enabled}
       onClose={onClose}
       onGo={(reason) => void save(flag, rollout, guards, reason)}
     >
@@ -78,7 +78,7 @@ function GuardDialog({ flag, rollout, onClose }: GuardDialogProps) {
 
 /** Shows the guards if there are any, where another button adds them. */
 export function ExistingGuards({ flag }: FlagProps) {
-  return rolloutIn(flag, environment.value)?.guards?.length ? <Guards flag={flag} /> : null
+  return findDefaultRollout(flag, environment.value)?.guards?.length ? <Guards flag={flag} /> : null
 }
 
 export function ExperimentGuards({ flag }: FlagProps) {
@@ -88,7 +88,7 @@ export function ExperimentGuards({ flag }: FlagProps) {
 /** Shows the guards of the rollout, and what they have seen. Users can remove them, and with `canAdd` add one. */
 function Guards({ flag, canAdd }: FlagProps & { readonly canAdd?: boolean }) {
   const name = environment.value
-  const rollout = rolloutIn(flag, name)
+  const rollout = findDefaultRollout(flag, name)
   const { body, problem } = useResponse<GuardsResponse>(
     `${buildApiPath('flags', flag.key)}/guards`,
     { namespace: namespace.value, environment: name },
@@ -100,7 +100,7 @@ function Guards({ flag, canAdd }: FlagProps & { readonly canAdd?: boolean }) {
   const showsMetrics = canAdd && listMetricGuards(rollout).length > 0
   if (!rollout || (guards.length === 0 && !showsMetrics && !hasPermission('write')))
     return <NotLoaded what="guards" problem={problem} />
-  const isOn = servedIn(flag, name, now.value).enabled
+  const isOn = resolveDefaultResult(flag, name, now.value).enabled
   const findingsOf = ({ event, against }: Guard) =>
     body?.guards.filter((one) => one.event === event && one.against === against) ?? []
   const remove = (guard: Guard) =>

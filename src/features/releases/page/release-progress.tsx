@@ -11,8 +11,8 @@ import { environment, hasPermission, namespace } from '../../../dashboard/state/
 import { useResponse } from '../../../dashboard/state/use-response.ts'
 import { texts } from '../../../dashboard/texts.ts'
 import type { Release, Rollout, Weight } from '../../../evaluation/model/model.ts'
-import { pendingSteps } from '../../../evaluation/model/pending-steps.ts'
-import { rolloutIn, runningIn, weightsOf } from '../../../evaluation/model/served.ts'
+import { listPendingSteps } from '../../../evaluation/model/pending-steps.ts'
+import { findDefaultRollout, listRunningRollouts, resolveWeights } from '../../../evaluation/model/served.ts'
 import { toBasisPoints } from '../../../evaluation/model/values/percentage.ts'
 import type { GuardFinding } from '../model/guard-findings.ts'
 import type { MetricStatus } from '../model/metric-reading.ts'
@@ -27,7 +27,7 @@ const tones = { running: 'accent', waiting: 'warn', suspended: '', paused: 'warn
 
 /** Shows where a release stands, what it waits for and whether it is healthy, next to its controls. */
 export function ReleaseProgress({ flag }: FlagProps) {
-  const rollout = rolloutIn(flag, environment.value)
+  const rollout = findDefaultRollout(flag, environment.value)
   const release = findRelease(rollout)
   return rollout && release ? (
     <Progress key={environment.value} flag={flag} rollout={rollout} release={release} />
@@ -52,7 +52,7 @@ function Progress({ flag, rollout, release }: FlagProps & ReleaseProps) {
   const state = releaseState(flag, name, now.value) ?? 'finished'
   const isOverdue = waiting !== undefined && waiting.lacks.length > 0 && Date.parse(waiting.until) <= now.value
   const shown = isOverdue ? 'waiting' : state
-  const [running] = runningIn([flag], name, now.value)
+  const [running] = listRunningRollouts([flag], name, now.value)
   const shareOf = (weights: readonly Weight[]) => percent(toBasisPoints(sumPercentage(weights, release.variation)))
   const silent =
     release.minEvents && waiting ? guards.find(({ served, control }) => served.x + control.x === 0) : undefined
@@ -75,7 +75,7 @@ function Progress({ flag, rollout, release }: FlagProps & ReleaseProps) {
       </div>
       <Timeline rollout={rollout} release={release} tone={tones[shown]} />
       <p>
-        {t.summaries[waiting ? 'running' : state](shareOf(weightsOf({ rollout }, now.value)))}{' '}
+        {t.summaries[waiting ? 'running' : state](shareOf(resolveWeights({ rollout }, now.value)))}{' '}
         {running?.next?.at && !waiting && t.scheduled(shareOf(running.next.weights), formatExactTime(running.next.at))}
         {running?.next &&
           waiting &&
@@ -113,8 +113,8 @@ function judgeHealth({ findings, metrics }: HealthProps): keyof typeof t.health 
 }
 
 function Timeline({ rollout, release: { variation, percentages }, tone }: ReleaseProps & { readonly tone: string }) {
-  const current = sumPercentage(weightsOf({ rollout }, now.value), variation)
-  const pending = pendingSteps(rollout, now.value).map(({ at, weights }) => ({
+  const current = sumPercentage(resolveWeights({ rollout }, now.value), variation)
+  const pending = listPendingSteps(rollout, now.value).map(({ at, weights }) => ({
     percentage: sumPercentage(weights, variation),
     note: at && formatExactTime(at),
   }))

@@ -23,8 +23,8 @@ import { showWritten } from '../../../dashboard/state/undo.ts'
 import { unlessForbidden, useAudit } from '../../../dashboard/state/use-response.ts'
 import { patchFlag } from '../../../dashboard/state/writes.ts'
 import { texts } from '../../../dashboard/texts.ts'
-import { rolloutIn } from '../../../evaluation/model/served.ts'
-import { mainVariation, parsePercentage } from '../../../evaluation/model/values/percentage.ts'
+import { findDefaultRollout } from '../../../evaluation/model/served.ts'
+import { findMainVariation, parsePercentage } from '../../../evaluation/model/values/percentage.ts'
 import {
   currentPercentage,
   defaultPace,
@@ -49,7 +49,7 @@ const userCounts = [0, 10, 30, usualMinUsers, 300, 1_000, 10_000]
 
 /** Starts a release in the selected environment. Shown while none is running, and some users lack the feature. */
 export function Release({ flag }: FlagProps) {
-  const main = mainVariation(flag)
+  const main = findMainVariation(flag)
   const isReleased = main !== undefined && currentPercentage(flag, selected.value, main, now.value) === 100
   return isReleased || releaseState(flag, selected.value, now.value) === 'running' ? null : (
     <ReleaseButton flag={flag} environment={selected.value} label={t.release} />
@@ -81,13 +81,13 @@ function ReleaseButton({ label, ...release }: ReleaseProps & { readonly label: s
 function ReleaseDialog({ flag, environment, onClose }: ReleaseProps & { readonly onClose: () => void }) {
   const names = Object.keys(flag.variations)
   const [variation, setVariation] = useState(defaultVariation(flag, environment, clusterNow()) ?? '')
-  const formerBy = [rolloutIn(flag, environment)?.bucketBy ?? []].flat().join(', ')
+  const formerBy = [findDefaultRollout(flag, environment)?.bucketBy ?? []].flat().join(', ')
   const [by, setBy] = useState(formerBy)
   const split = by.trim() === formerBy ? {} : { bucketBy: by.trim() || 'targetingKey' }
   const [typedSteps, setSteps] = useState<string>()
   const [chosenEveryMs, setEveryMs] = useState<number>()
   const [chosenMinUsers, setMinUsers] = useState<number>()
-  const [chosenGuard, setGuard] = useState<GuardRequest | undefined>(rolloutIn(flag, environment)?.guards?.[0])
+  const [chosenGuard, setGuard] = useState<GuardRequest | undefined>(findDefaultRollout(flag, environment)?.guards?.[0])
   const [typedConditions, setConditions] = useState<readonly string[]>()
   const { entries, problem } = useAudit({ namespace: flag.namespace, key: flag.key, limit: paceEntries })
   const pace = defaultPace(
@@ -96,7 +96,7 @@ function ReleaseDialog({ flag, environment, onClose }: ReleaseProps & { readonly
     variation,
     currentPercentage(flag, environment, variation, now.value),
   )
-  const isResuming = rolloutIn(flag, environment) && formerPace(entries ?? [], environment, variation)
+  const isResuming = findDefaultRollout(flag, environment) && formerPace(entries ?? [], environment, variation)
   const guard = chosenGuard ?? (isResuming ? { ...usualGuard, event: '' } : usualGuard)
   const steps = typedSteps ?? pace.steps.join(', ')
   const everyMs = chosenEveryMs ?? pace.everyMs
@@ -105,7 +105,7 @@ function ReleaseDialog({ flag, environment, onClose }: ReleaseProps & { readonly
   const { previews, stopIf, areMetricsReady } = useMetricPreviews(conditions)
   const intervalsMs = [...new Set([...usualIntervalsMs, everyMs])]
   // Only a flag with a percentage can have an earlier release, whose steps are about to replace the usual ones.
-  const isLoading = !entries && !problem && rolloutIn(flag, environment) !== undefined
+  const isLoading = !entries && !problem && findDefaultRollout(flag, environment) !== undefined
   const event = guard.event.trim()
   const guards = event === '' ? [] : [{ ...guard, event, against: undefined }]
   const minEvents = guards.length > 0 && minUsers > 0 ? (pace.minEvents ?? 1) : 0
@@ -148,7 +148,7 @@ function ReleaseDialog({ flag, environment, onClose }: ReleaseProps & { readonly
       onGo={(reason) => void start(reason)}
     >
       <Stops flag={flag} environment={environment} hasPlain />
-      {(mainVariation(flag) === undefined || names.length > 2) && (
+      {(findMainVariation(flag) === undefined || names.length > 2) && (
         <SelectField
           label={t.variation}
           value={variation}

@@ -1,5 +1,5 @@
-import { isOnAt, weightsInForce } from '../../../evaluation/compile/time/schedule.ts'
-import { settingsIn } from '../../../evaluation/model/effective-settings.ts'
+import { computeCurrentWeights, isOnAt } from '../../../evaluation/compile/time/schedule.ts'
+import { getEffectiveSettings } from '../../../evaluation/model/effective-settings.ts'
 import type {
   BucketCondition,
   Condition,
@@ -54,7 +54,7 @@ export function exportFeature(
   lists?: SharedLists,
 ): ExportedFeature | string {
   try {
-    const settings = settingsIn(flag, scope.environment)
+    const settings = getEffectiveSettings(flag, scope.environment)
     const isOn = isOnAt(settings, source.nowMs)
     const { offVariation: variation } = settings.targeting
     // A disabled feature of Unleash is always false.
@@ -136,7 +136,7 @@ function strategiesOf(
 function servedAt(serve: Serve, nowMs: number): Serve {
   if (!('rollout' in serve) || !serve.rollout.schedule || serve.rollout.curve === 'linear') return serve
   const { schedule: _, ...rollout } = serve.rollout
-  return { rollout: { ...rollout, weights: weightsInForce(serve.rollout, nowMs) } }
+  return { rollout: { ...rollout, weights: computeCurrentWeights(serve.rollout, nowMs) } }
 }
 
 /** A rollout at 0% or 100% does not depend on its hash, except for what contexts without a subject get. */
@@ -214,7 +214,7 @@ function stackPercentages(
   })
 }
 
-/** Restores the parts of `buckets` from which `weightsOfParts` calculated the weights. */
+/** Restores the parts of `buckets` from which `partsToWeights` calculated the weights. */
 function variantsOf({ weights, buckets = 1_000, bucketBy }: Rollout, results: Results): UnleashVariant[] {
   const partAt = (bucket: number) => Math.ceil((bucket * buckets) / bucketsCount)
   let start = 0
@@ -243,7 +243,7 @@ function stickinessOf(attributes: Rollout['bucketBy']): string {
 function dependencyOf({ flag, variations }: Prerequisite, scope: ExportScope, source: ExportSource): UnleashDependency {
   const parent = source.flag(flag)
   if (!parent) throw new Inexpressible(`there is no flag "${flag}", which it depends on`)
-  const { targeting } = settingsIn(parent, scope.environment)
+  const { targeting } = getEffectiveSettings(parent, scope.environment)
   const { prerequisites, offVariation, fallthrough } = targeting
   if (prerequisites?.length) throw new Inexpressible(`it depends on "${flag}", which depends on others`)
   const results = resultsOf(parent)

@@ -1,5 +1,5 @@
-import { numbers } from '../../../evaluation/compile/conditions/operands.ts'
-import { semvers } from '../../../evaluation/compile/conditions/versions.ts'
+import { readNumbers } from '../../../evaluation/compile/conditions/operands.ts'
+import { readVersions } from '../../../evaluation/compile/conditions/versions.ts'
 import type { Condition, Json, Operator } from '../../../evaluation/model/model.ts'
 import { Inexpressible } from '../../../formats/inexpressible.ts'
 import { allOf, anyOf } from '../../../formats/join-conditions.ts'
@@ -37,7 +37,7 @@ export function toUnleashOperators(comparison: Comparison, holds: boolean): Cond
   })
   const testEach = (operator: string, operands: readonly Json[]) => anyOf(operands.map((one) => test(operator, [one])))
   const orders = versionOrders[op]
-  if (orders) return anyOf(semvers(values).map(({ version }) => compareVersion(test, version, orders, holds)))
+  if (orders) return anyOf(readVersions(values).map(({ version }) => compareVersion(test, version, orders, holds)))
   switch (op) {
     case 'eq':
     case 'in':
@@ -56,9 +56,9 @@ export function toUnleashOperators(comparison: Comparison, holds: boolean): Cond
     case 'lte':
     case 'gt':
     case 'gte':
-      return testEach(`NUM_${op.toUpperCase()}`, numbers(values))
+      return testEach(`NUM_${op.toUpperCase()}`, readNumbers(values))
     case 'between':
-      return allOf(numbers(values).map((limit, index) => test(index === 0 ? 'NUM_GTE' : 'NUM_LTE', [limit])))
+      return allOf(readNumbers(values).map((limit, index) => test(index === 0 ? 'NUM_GTE' : 'NUM_LTE', [limit])))
     case 'matches':
       return testEach('REGEX', values)
     case 'exists':

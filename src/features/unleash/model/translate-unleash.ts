@@ -2,7 +2,7 @@ import type { Warning } from '../../../authoring/warnings/warning.ts'
 import type { InputIssue } from '../../../base/errors.ts'
 import { murmur32 } from '../../../base/hashing/hash.ts'
 import { isObject } from '../../../base/is-object.ts'
-import { weightsOfParts } from '../../../evaluation/compile/vendors/parts.ts'
+import { partsToWeights } from '../../../evaluation/compile/vendors/parts.ts'
 import { defaultEnvironment } from '../../../evaluation/model/effective-settings.ts'
 import type { Condition, Prerequisite, Rule, Serve } from '../../../evaluation/model/model.ts'
 import { withoutUndefined } from '../../../evaluation/model/values/well-formed.ts'
@@ -295,7 +295,7 @@ function serveOf({ variants, salt, stickiness }: Choice, variations: UnleashVari
   const [first, ...others] = weighed
   if (!first) return { variation: on }
   if (others.length === 0) return { variation: variations.nameOf(first) }
-  const found = weightsOfParts(
+  const found = partsToWeights(
     weighed.map((variant) => ({ variation: variations.nameOf(variant), parts: variant.weight })),
   )
   if (!found) return undefined

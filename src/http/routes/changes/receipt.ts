@@ -7,7 +7,7 @@ import type { Permissions } from '../../../catalog/audit-log/permissions.ts'
 import type { Catalog } from '../../../catalog/ports.ts'
 import { returnStepMs } from '../../../counters/client-census.ts'
 import { isOnAt } from '../../../evaluation/compile/time/schedule.ts'
-import { defaultEnvironment, settingsIn } from '../../../evaluation/model/effective-settings.ts'
+import { defaultEnvironment, getEffectiveSettings } from '../../../evaluation/model/effective-settings.ts'
 import type { FlagDefinition } from '../../../evaluation/model/model.ts'
 import { isOlder } from '../../../evaluation/model/version-order.ts'
 import type { ReceiptQuestion } from '../../../receipts/receipt.ts'
@@ -149,10 +149,11 @@ function switchOf(
   const reached = all.flatMap(([, response]) => (response?.hasVersion ? response : []))
   const nodesWith = (state: boolean) => reached.filter(({ enabled }) => enabled === state).length
   const clientsOn = reached.reduce((sum, { confirmedOn = Number.NaN }) => sum + confirmedOn, 0)
-  const isOn = (flag: unknown, atMs: number) => !!flag && isOnAt(settingsIn(flag as FlagDefinition, environment), atMs)
+  const isOn = (flag: unknown, atMs: number) =>
+    !!flag && isOnAt(getEffectiveSettings(flag as FlagDefinition, environment), atMs)
   const flag = flags.get(namespace, key)
   const nowMs = nodeTime.wallMs()
-  const steps = flag ? settingsIn(flag, environment).switchSchedule : []
+  const steps = flag ? getEffectiveSettings(flag, environment).switchSchedule : []
   const later = flags.history(namespace, key, laterWritesMax).find((entry) => {
     if (!isOlder(version, entry.version)) return false
     const { before, after } = runAtOnce(log.readDefinitions(entry))

@@ -8,8 +8,8 @@ import type { LogEntry } from '../../../catalog/audit-log/log-entry.ts'
 import type { Permissions } from '../../../catalog/audit-log/permissions.ts'
 import type { Catalog } from '../../../catalog/ports.ts'
 import { isOnAt } from '../../../evaluation/compile/time/schedule.ts'
-import { defaultEnvironment, settingsIn } from '../../../evaluation/model/effective-settings.ts'
-import { inEnvironment, ownSettings } from '../../../evaluation/model/environment-view.ts'
+import { defaultEnvironment, getEffectiveSettings } from '../../../evaluation/model/effective-settings.ts'
+import { readOwnSettings, viewInEnvironment } from '../../../evaluation/model/environment-view.ts'
 import type { EnvironmentSettings, Flag } from '../../../evaluation/model/model.ts'
 import { canonicalJson } from '../../../evaluation/model/values/canonical-json.ts'
 import { overviewing } from '../../access/access.ts'
@@ -116,9 +116,9 @@ interface Comparison {
 }
 
 function compare(flag: Flag, environments: readonly string[], nowMs: number): Comparison {
-  const views = environments.map((environment) => unlinkOverrides(inEnvironment(flag, environment)))
-  const own = environments.map((environment) => ownSettings(flag.environments, environment))
-  const switches = environments.map((environment) => settingsIn(flag, environment))
+  const views = environments.map((environment) => unlinkOverrides(viewInEnvironment(flag, environment)))
+  const own = environments.map((environment) => readOwnSettings(flag.environments, environment))
+  const switches = environments.map((environment) => getEffectiveSettings(flag, environment))
   const isOn = switches.map((one) => isOnAt(one, nowMs))
   const planned = switches.map(({ switchSchedule }) => switchSchedule.filter(({ at }) => Date.parse(at) > nowMs))
   // All environments inherit a setting that none of them overrides.

@@ -6,7 +6,7 @@ import { formatUtc } from '../../../base/text/utc-text.ts'
 import type { Permissions } from '../../../catalog/audit-log/permissions.ts'
 import { defaultEnvironment } from '../../../evaluation/model/effective-settings.ts'
 import type { Flag } from '../../../evaluation/model/model.ts'
-import { runningIn } from '../../../evaluation/model/served.ts'
+import { listRunningRollouts } from '../../../evaluation/model/served.ts'
 import { type CompanyStatus, searchResponse, statusResponse } from '../../../schemas/overview.ts'
 import { overviewing, readingOverview } from '../../access/access.ts'
 import { key } from '../../schemas.ts'
@@ -86,7 +86,7 @@ function releasesOf(flag: Flag, asked: readonly string[] | undefined): CompanySt
   const { namespace, key, environments = {} } = flag
   const nowMs = nodeTime.wallMs()
   return (asked ?? [defaultEnvironment, ...Object.keys(environments)]).flatMap((environment) => {
-    const [running] = runningIn([flag], environment, nowMs)
+    const [running] = listRunningRollouts([flag], environment, nowMs)
     const next = describeNextStep(flag, environment, nowMs, (at) => formatUtc(at))
     if (!next && !running?.next && !running?.rollout.guards) return []
     return { namespace, key, environment, now: describeSettings(flag, environment, nowMs), next }

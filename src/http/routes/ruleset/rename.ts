@@ -1,6 +1,6 @@
 import { z } from 'zod'
 import type { Warning } from '../../../authoring/warnings/warning.ts'
-import { renamedTo } from '../../../evaluation/model/former-key.ts'
+import { findRenameTarget } from '../../../evaluation/model/former-key.ts'
 import type { Flag } from '../../../evaluation/model/model.ts'
 import { flagKeySchema } from '../../../evaluation/model/schema.ts'
 import { renamedResponse } from '../../../schemas/renamed.ts'
@@ -47,7 +47,7 @@ export function renameRoute(
         | undefined
       const { warnings = [], approvals } = written.value
       const others = written.changes.filter((change) => change.kind !== 'flag' || ![key, to].includes(change.key))
-      const moved = written.changes.filter(({ after }) => renamedTo(after as Flag | null) === undefined)
+      const moved = written.changes.filter(({ after }) => findRenameTarget(after as Flag | null) === undefined)
       const lost = (await warningCollector.ofChanges(moved, request.permissions)).filter(
         ({ code, path }) => code === 'SDK_UNSUPPORTED' && path.startsWith(`flags.${to}.`),
       )

@@ -3,7 +3,11 @@ import { nodeTime } from '../../../base/node-time.ts'
 import { forEachYielding } from '../../../base/pauses/yield-every.ts'
 import type { Permissions } from '../../../catalog/audit-log/permissions.ts'
 import { isOnAt } from '../../../evaluation/compile/time/schedule.ts'
-import { defaultEnvironment, environmentsWith, settingsIn } from '../../../evaluation/model/effective-settings.ts'
+import {
+  defaultEnvironment,
+  getEffectiveSettings,
+  listOverridingEnvironments,
+} from '../../../evaluation/model/effective-settings.ts'
 import type { Flag } from '../../../evaluation/model/model.ts'
 import { flagKeySchema } from '../../../evaluation/model/schema.ts'
 import type { Ruleset } from '../../../evaluation/ruleset/ruleset.ts'
@@ -67,9 +71,9 @@ export async function listStops(
 }
 
 function appliesIn(stop: FlagStop, flag: Flag, environment: string, nowMs: number): boolean {
-  if (stop.action === 'off' && isOnAt(settingsIn(flag, environment), nowMs)) return false
+  if (stop.action === 'off' && isOnAt(getEffectiveSettings(flag, environment), nowMs)) return false
   if (stop.environment === environment) return true
   if (stop.environment !== defaultEnvironment) return false
-  const own = stop.action === 'off' ? stop.exempt : environmentsWith(flag, 'fallthrough')
+  const own = stop.action === 'off' ? stop.exempt : listOverridingEnvironments(flag, 'fallthrough')
   return !own.includes(environment)
 }

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { sizeAdvice } from '../../../../src/evaluation/compile/check/size-advice.ts'
+import { suggestSizeReduction } from '../../../../src/evaluation/compile/check/size-advice.ts'
 
 const long = 'a'.repeat(2_000)
 const ids = Array.from({ length: 500 }, (_, index) => `user-${index}`)
@@ -12,5 +12,7 @@ test.each([
   ['individual targets. Move long lists', { overrides: { id: Object.fromEntries(ids.map((id) => [id, 'on'])) } }],
   ['rules. Combine similar rules', { rules: ids.map(() => rule) }],
 ])('the advice for a large flag names its %s', (advice, parts) => {
-  expect(sizeAdvice({ key: 'terms', variations: { on: true }, ...parts })).toContain(`most of it is its ${advice}`)
+  expect(suggestSizeReduction({ key: 'terms', variations: { on: true }, ...parts })).toContain(
+    `most of it is its ${advice}`,
+  )
 })

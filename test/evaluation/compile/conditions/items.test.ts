@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { evaluationStepsMax } from '../../../../src/base/limits.ts'
 import { parseFlag } from '../../../../src/evaluation/compile/check/parse.ts'
-import { explanationOf } from '../../../../src/evaluation/compile/explain/explanation.ts'
+import { explainEvaluation } from '../../../../src/evaluation/compile/explain/explanation.ts'
 import type { EvaluationContext } from '../../../../src/evaluation/model/model.ts'
 import { evaluate, rulesetOf } from '../../testbed.ts'
 
@@ -92,7 +92,7 @@ test('a long list under a long condition is given up before it takes long', () =
 test('the trace contains the list, or that it is missing', () => {
   const flag = rulesetOf([flagOf({ some: 'tags', if: compare('item', 'eq', 'x') })]).find('default', 'default', 'f')
   const stepOf = (context: EvaluationContext) =>
-    explanationOf(flag!, context, 0).steps.find(({ kind }) => kind === 'some')
+    explainEvaluation(flag!, context, 0).steps.find(({ kind }) => kind === 'some')
   expect(stepOf({ tags: ['y', 'x'] })).toMatchObject({
     at: 'rules[0].if',
     subject: 'tags',

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { provideAllLibraries } from '../../../../src/evaluation/compile/all-libraries.ts'
-import { mismatch } from '../../../../src/evaluation/compile/conditions/mismatch.ts'
+import { explainMismatch } from '../../../../src/evaluation/compile/conditions/mismatch.ts'
 import type { Json, Operator } from '../../../../src/evaluation/model/model.ts'
 
 provideAllLibraries()
@@ -49,5 +49,5 @@ test.each<[op: Operator, values: Json[], actual: unknown, why: string | undefine
   ['lt', [1], 'x'.repeat(58), `"${'x'.repeat(58)}" is not a valid number`],
   ['lt', [1], 'x'.repeat(59), `"${'x'.repeat(59)}… is not a valid number`],
 ])('to %s %j, of %o an explanation says %j', (op, values, actual, why) => {
-  expect(mismatch(op, values, actual)).toBe(why)
+  expect(explainMismatch(op, values, actual)).toBe(why)
 })

@@ -1,7 +1,7 @@
 import { beforeEach, expect, test } from 'vitest'
 import { provideAllLibraries } from '../../../../src/evaluation/compile/all-libraries.ts'
 import { CompileError } from '../../../../src/evaluation/compile/compilation.ts'
-import { operatorNamed } from '../../../../src/evaluation/compile/conditions/operators.ts'
+import { resolveOperator } from '../../../../src/evaluation/compile/conditions/operators.ts'
 import { resetItemSteps } from '../../../../src/evaluation/compile/deciding.ts'
 import type { Json, Operator } from '../../../../src/evaluation/model/model.ts'
 import { ownOperators } from '../../own-operators.ts'
@@ -120,7 +120,7 @@ const negativeTwins: Partial<Record<Operator, Operator>> = {
 test.each(rows)(
   '%s %j holds for what it means and fails for everything else, missing attributes included',
   (op, values, holds, fails, fold = false) => {
-    const compare = operatorNamed(op)(values, fold)
+    const compare = resolveOperator(op)(values, fold)
     for (const actual of holds) expect(compare(actual, 0), String(actual)).toBe(true)
     for (const actual of fails) expect(compare(actual, 0), typeof actual).toBe(false)
   },
@@ -129,7 +129,7 @@ test.each(rows)(
 test.each(rows.filter(([op]) => negativeTwins[op]))(
   'the negative twin of %s %j is its opposite for every attribute, so a missing one satisfies it',
   (op, values, holds, fails, fold = false) => {
-    const compare = operatorNamed(negativeTwins[op] as Operator)(values, fold)
+    const compare = resolveOperator(negativeTwins[op] as Operator)(values, fold)
     for (const actual of holds) expect(compare(actual, 0)).toBe(false)
     for (const actual of fails) expect(compare(actual, 0)).toBe(true)
   },
@@ -184,7 +184,7 @@ const nonsense: [op: Operator, values: Json[], fault: string][] = [
 
 test.each(nonsense)('%s rejects the values %j, and says which and why', (op, values, issue) => {
   const [within = '', ...message] = issue.split(' ')
-  const compile = () => operatorNamed(op)(values, false)
+  const compile = () => resolveOperator(op)(values, false)
   expect(compile).toThrow(CompileError)
   expect(compile).toThrow(expect.objectContaining({ within, message: message.join(' ') }))
 })

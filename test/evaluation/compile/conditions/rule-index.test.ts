@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { indexRules } from '../../../../src/evaluation/compile/conditions/rule-index.ts'
-import { explanationOf } from '../../../../src/evaluation/compile/explain/explanation.ts'
+import { explainEvaluation } from '../../../../src/evaluation/compile/explain/explanation.ts'
 import { inputCount } from '../../../support/input-count.ts'
 import { rulesetOf } from '../../testbed.ts'
 
@@ -97,7 +97,7 @@ test('an index changes no result: asking every rule in turn, as a trace does, gi
       const flag = { key: 'f', enabled: true, rules: list, fallthrough: { variation: 'off' } }
       const compiled = rulesetOf([flag]).find('default', 'default', 'f')
       for (const asked of contexts)
-        expect(compiled?.evaluate(asked, 0)).toEqual(explanationOf(compiled!, asked, 0).evaluation)
+        expect(compiled?.evaluate(asked, 0)).toEqual(explainEvaluation(compiled!, asked, 0).evaluation)
     }),
     { numRuns },
   )

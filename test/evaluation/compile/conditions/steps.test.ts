@@ -8,13 +8,13 @@ import {
 } from '../../../../src/evaluation/compile/check/check-references.ts'
 import { parseFlag, parseSegment } from '../../../../src/evaluation/compile/check/parse.ts'
 import {
-  conditionSteps,
-  stepsWithReferences,
+  countConditionSteps,
+  countStepsWithReferences,
   storedStepsMax,
 } from '../../../../src/evaluation/compile/conditions/steps.ts'
-import { explanationOf } from '../../../../src/evaluation/compile/explain/explanation.ts'
+import { explainEvaluation } from '../../../../src/evaluation/compile/explain/explanation.ts'
 import type { Condition } from '../../../../src/evaluation/model/model.ts'
-import { Chains, leadingTo, reachableFrom } from '../../../../src/evaluation/model/references.ts'
+import { findAncestors, findReachable, ReferenceChains } from '../../../../src/evaluation/model/references.ts'
 import { heavy } from '../../../support/heavy.ts'
 import { createdSegment, rulesetOf, stamp } from '../../testbed.ts'
 
@@ -45,18 +45,20 @@ test.each<[what: string, condition: Condition, steps: number]>([
   ['a condition on items', { some: 'tags', if: texts }, 5],
   ['an expression', { jsonLogic: { '==': [{ var: 'a' }, 'b'] } }, 5],
 ])('%s: the number of steps of the condition', (_what, condition, steps) => {
-  expect(conditionSteps(condition)).toBe(steps)
+  expect(countConditionSteps(condition)).toBe(steps)
 })
 
 test('a flag takes a step for itself, each prerequisite, attribute of overrides, rule and serve, and what these take', () => {
   const alone = { flag: () => undefined, segment: () => undefined }
   const serve = { variation: 'on' }
   const overrides = { group: { a: 'on', b: 'on' }, plan: { c: 'on' } }
-  expect(stepsWithReferences({}, alone)).toBe(1)
-  expect(stepsWithReferences({ fallthrough: serve }, alone)).toBe(2)
-  expect(stepsWithReferences({ fallthrough: { jsonLogic: { cat: ['o', 'n'] } } }, alone)).toBe(1 + 4)
+  expect(countStepsWithReferences({}, alone)).toBe(1)
+  expect(countStepsWithReferences({ fallthrough: serve }, alone)).toBe(2)
+  expect(countStepsWithReferences({ fallthrough: { jsonLogic: { cat: ['o', 'n'] } } }, alone)).toBe(1 + 4)
   const prerequisites = [{ flag: 'gone', variations: ['on'] }]
-  expect(stepsWithReferences({ prerequisites, overrides, rules: [{ if: texts, serve }] }, alone)).toBe(1 + 1 + 2 + 5)
+  expect(countStepsWithReferences({ prerequisites, overrides, rules: [{ if: texts, serve }] }, alone)).toBe(
+    1 + 1 + 2 + 5,
+  )
 })
 
 test('what is asked on several ways counts once', () => {
@@ -72,12 +74,14 @@ test('what is asked on several ways counts once', () => {
   const asksSegment = (count: number) =>
     Array.from({ length: count }, () => ({ if: { segment: 's' }, serve: { variation: 'on' } }))
   const [s, t] = [1 + 1 + 1 + 101, 1]
-  expect(stepsWithReferences({ rules: asksSegment(5) }, { flag: () => undefined, segment })).toBe(1 + 5 * 2 + s + t)
+  expect(countStepsWithReferences({ rules: asksSegment(5) }, { flag: () => undefined, segment })).toBe(
+    1 + 5 * 2 + s + t,
+  )
   const needs = (...flags: string[]) => ({ prerequisites: flags.map((flag) => ({ flag, variations: ['on'] })) })
   const flags = { a: { ...needs('b'), rules: asksSegment(1) }, b: { rules: asksSegment(1) } }
   const flag = (key: string) => flags[key as keyof typeof flags]
   const [a, b] = [1 + 1 + 2, 1 + 2]
-  expect(stepsWithReferences(needs('a', 'b', 'gone'), { flag, segment })).toBe(1 + 3 + a + b + s + t)
+  expect(countStepsWithReferences(needs('a', 'b', 'gone'), { flag, segment })).toBe(1 + 3 + a + b + s + t)
 })
 
 test(
@@ -157,7 +161,7 @@ test('a prerequisite of two flags is evaluated once, and again for the next cont
   ])
   const top = ruleset.find('default', 'default', 'top')
   for (const plan of ['pro', 'free', 'pro']) expect(top?.evaluate({ plan }, 0).value).toBe(plan === 'pro')
-  expect(explanationOf(top!, { plan: 'pro' }, 0).evaluation).toMatchObject({ value: true })
+  expect(explainEvaluation(top!, { plan: 'pro' }, 0).evaluation).toMatchObject({ value: true })
 })
 
 /** Random references between a few keys. */
@@ -176,7 +180,7 @@ test('chains are endless exactly where a walk of more than the limit is possible
         }
         return false
       }
-      const chains = new Chains(next)
+      const chains = new ReferenceChains(next)
       for (let i = 0; i < 12; i++) {
         const key = String((first + i) % 12)
         expect(chains.isEndless(key)).toBe(walks(key))
@@ -190,18 +194,18 @@ test('what leads to a key is what it can be reached from', () => {
     fc.property(graphs, fc.nat(11), (graph, target) => {
       const next = nextIn(graph)
       const keys = graph.map((_, key) => String(key))
-      const leading = leadingTo(String(target), keys, next)
-      for (const key of keys) expect(leading.has(key)).toBe(reachableFrom([key], next).has(String(target)))
+      const leading = findAncestors(String(target), keys, next)
+      for (const key of keys) expect(leading.has(key)).toBe(findReachable([key], next).has(String(target)))
     }),
   )
 })
 
 test('a chain of tens of thousands, which only a merge can tie, is endless and takes no stack', () => {
-  const chains = new Chains((key) => (Number(key) < 50_000 ? [String(Number(key) + 1)] : []))
+  const chains = new ReferenceChains((key) => (Number(key) < 50_000 ? [String(Number(key) + 1)] : []))
   expect(chains.isEndless('0')).toBe(true)
   expect(chains.isEndless('49990')).toBe(false)
   // A chain that was given up as a part of another one gets its own result when queried directly.
-  const shorter = new Chains((key) => (Number(key) < 1_005 ? [String(Number(key) + 1)] : []))
+  const shorter = new ReferenceChains((key) => (Number(key) < 1_005 ? [String(Number(key) + 1)] : []))
   expect(shorter.isEndless('0')).toBe(true)
   expect(['999', '1000'].map((key) => shorter.isEndless(key))).toEqual([false, false])
 })

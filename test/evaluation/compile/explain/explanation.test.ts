@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { explainedStepsMax } from '../../../../src/base/limits.ts'
-import { explanationOf } from '../../../../src/evaluation/compile/explain/explanation.ts'
+import { explainEvaluation } from '../../../../src/evaluation/compile/explain/explanation.ts'
 import type { EvaluationContext } from '../../../../src/evaluation/model/model.ts'
 import { rulesetOf } from '../../testbed.ts'
 
@@ -16,7 +16,7 @@ function explain(flag: object, context: EvaluationContext = {}, nowMs = 0) {
   const definition = { key: 'f', enabled: true, fallthrough: { variation: 'off' }, ...flag }
   const found = rulesetOf([definition, ...others]).find('default', 'default', 'f')
   if (!found) throw new Error('the flag is not there')
-  return explanationOf(found, context, nowMs)
+  return explainEvaluation(found, context, nowMs)
 }
 
 const ruled = (condition: object) => ({ rules: [{ if: condition, serve: on }] })

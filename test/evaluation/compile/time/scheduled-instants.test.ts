@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { parseFlag, parseSegment } from '../../../../src/evaluation/compile/check/parse.ts'
 import { ScheduleQueue } from '../../../../src/evaluation/compile/time/schedule-queue.ts'
-import { scheduledInstants } from '../../../../src/evaluation/compile/time/scheduled-instants.ts'
+import { listScheduledInstants } from '../../../../src/evaluation/compile/time/scheduled-instants.ts'
 
 const at = (minute: number) => new Date(Date.UTC(2026, 0, 1, 0, minute)).toISOString()
 const ms = (minute: number) => Date.parse(at(minute))
@@ -18,7 +18,7 @@ test('a definition names the instants of its switches, rollouts and dates in eve
     rules: [{ if: { attribute: 'currentTime', op: 'unleash:DATE_AFTER', values: [at(4)] }, serve: { rollout } }],
     environments: { qa: { switchSchedule: [{ at: at(2), enabled: true }], fallthrough: { rollout } } },
   })
-  expect(scheduledInstants(flag)).toEqual([
+  expect(listScheduledInstants(flag)).toEqual([
     { atMs: ms(2), registers: ['switch|default', 'switch|qa'] },
     { atMs: ms(3), registers: ['targeting|default', 'targeting|qa'] },
     { atMs: ms(4) + 1, registers: ['targeting|default'] },
@@ -34,7 +34,7 @@ test.each([
   const clock = { var: '$flagd.timestamp' }
   const mirrored = operator.replace(/[<>]/, (sign) => (sign === '<' ? '>' : '<'))
   for (const jsonLogic of [{ [operator]: [clock, 5] }, { '!': [{ [mirrored]: [5, clock] }] }])
-    expect(scheduledInstants(parseSegment('default', { key: 's', if: { jsonLogic } }))).toEqual([
+    expect(listScheduledInstants(parseSegment('default', { key: 's', if: { jsonLogic } }))).toEqual([
       { atMs: second * 1_000, registers: ['segment'] },
     ])
 })
@@ -43,7 +43,9 @@ test('a linear ramp moves in a hundred parts, each 10 s at least', () => {
   const partsOf = (minutes: number) => {
     const schedule = [0, minutes].map((minute) => ({ at: at(minute), weights: half }))
     const rollout = { weights: half, schedule, curve: 'linear' }
-    return scheduledInstants(flagWith({ fallthrough: { rollout } })).filter(({ registers }) => registers.length === 0)
+    return listScheduledInstants(flagWith({ fallthrough: { rollout } })).filter(
+      ({ registers }) => registers.length === 0,
+    )
   }
   expect(partsOf(1_000).length).toBe(99)
   expect(partsOf(1).map(({ atMs }) => atMs - ms(0))).toEqual([10_000, 20_000, 30_000, 40_000, 50_000])

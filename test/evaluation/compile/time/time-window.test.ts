@@ -1,8 +1,8 @@
 import { expect, test, vi } from 'vitest'
 import { parseFlag } from '../../../../src/evaluation/compile/check/parse.ts'
-import { explanationOf } from '../../../../src/evaluation/compile/explain/explanation.ts'
+import { explainEvaluation } from '../../../../src/evaluation/compile/explain/explanation.ts'
 import { ScheduleQueue } from '../../../../src/evaluation/compile/time/schedule-queue.ts'
-import { compileWindow, windowChanges } from '../../../../src/evaluation/compile/time/time-window.ts'
+import { compileWindow, listWindowChanges } from '../../../../src/evaluation/compile/time/time-window.ts'
 import type { TimeWindow } from '../../../../src/evaluation/model/model.ts'
 import { rulesetOf } from '../../testbed.ts'
 
@@ -39,20 +39,20 @@ test('a window past midnight belongs to the day on which it begins', () => {
 })
 
 test('the next changes follow the clocks', () => {
-  const changes = windowChanges(office, Date.parse('2027-03-26T12:00:00Z')).slice(0, 3)
+  const changes = listWindowChanges(office, Date.parse('2027-03-26T12:00:00Z')).slice(0, 3)
   expect(changes.map((ms) => new Date(ms).toISOString())).toEqual([
     '2027-03-26T16:00:00.000Z',
     '2027-03-29T07:00:00.000Z',
     '2027-03-29T15:00:00.000Z',
   ])
-  expect(windowChanges({}, 0)).toEqual([])
+  expect(listWindowChanges({}, 0)).toEqual([])
 })
 
 test.each([
   ['skip', { from: '02:30', to: '04:00' }, '2027-03-27T12:00:00Z', ['28T01:00', '28T02:00']],
   ['repeat', { from: '01:00', to: '02:30' }, '2027-10-30T12:00:00Z', ['30T23:00', '31T00:30', '31T01:00', '31T01:30']],
 ])('a window changes within an hour that the clocks %s', (_verb, hours, from, expected) => {
-  const changes = windowChanges({ ...hours, timeZone: 'Europe/Berlin' }, Date.parse(from))
+  const changes = listWindowChanges({ ...hours, timeZone: 'Europe/Berlin' }, Date.parse(from))
   const found = changes.slice(0, expected.length).map((ms) => new Date(ms).toISOString().slice(8, 16))
   expect(found).toEqual(expected)
 })
@@ -69,7 +69,7 @@ test('a condition matches during its window, and an explanation names it', () =>
   const monday = Date.parse('2027-03-29T07:00:00Z')
   expect([monday - 1, monday].map((ms) => compiled?.evaluate({}, ms).value)).toEqual([false, true])
   expect(compiled).toMatchObject({ changesOnSchedule: true, changesAnytime: true })
-  const steps = explanationOf(compiled!, {}, monday).steps
+  const steps = explainEvaluation(compiled!, {}, monday).steps
   expect(steps).toContainEqual(expect.objectContaining({ op: 'during', expected: office, outcome: true }))
 })
 
@@ -112,12 +112,12 @@ test('flags with the same window find its changes once', () => {
   const format = vi.spyOn(Intl.DateTimeFormat.prototype, 'formatToParts')
   const window: TimeWindow = { ...office, from: '09:01' }
   const startMs = Date.parse('2027-03-26T12:00:00Z')
-  const first = windowChanges(window, startMs)
+  const first = listWindowChanges(window, startMs)
   const calls = format.mock.calls.length
   expect(calls).toBeGreaterThan(0)
-  expect(windowChanges({ ...window }, startMs + 1)).toEqual(first)
+  expect(listWindowChanges({ ...window }, startMs + 1)).toEqual(first)
   expect(format).toHaveBeenCalledTimes(calls)
-  expect(windowChanges(window, first[0] as number)[0]).toBe(first[1])
-  expect(windowChanges(window, startMs)).toEqual(first)
+  expect(listWindowChanges(window, first[0] as number)[0]).toBe(first[1])
+  expect(listWindowChanges(window, startMs)).toEqual(first)
   format.mockRestore()
 })

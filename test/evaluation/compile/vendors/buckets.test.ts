@@ -3,7 +3,7 @@ import { expect, test } from 'vitest'
 import { fnv1a32, murmur32 } from '../../../../src/base/hashing/hash.ts'
 import { provideAllLibraries } from '../../../../src/evaluation/compile/all-libraries.ts'
 import { compileBuckets } from '../../../../src/evaluation/compile/conditions/bucketing.ts'
-import { weightsOfParts } from '../../../../src/evaluation/compile/vendors/parts.ts'
+import { partsToWeights } from '../../../../src/evaluation/compile/vendors/parts.ts'
 import type { Bucketing, EvaluationContext } from '../../../../src/evaluation/model/model.ts'
 
 provideAllLibraries()
@@ -96,8 +96,8 @@ test('"random" is not an attribute name in the bucketing of Unleash', () => {
 test('parts become weights that hold exactly their buckets; none and too many make none', () => {
   const shares = (...parts: number[]) => parts.map((own, i) => ({ variation: `v${i}`, parts: own }))
   const weights = [3_333, 3_333, 3_334].map((weight, i) => ({ variation: `v${i}`, weight }))
-  expect(weightsOfParts(shares(1, 1, 1))).toEqual({ weights, parts: 3 })
-  expect(weightsOfParts(shares(10_000))).toMatchObject({ parts: 10_000 })
-  expect(weightsOfParts(shares(10_000, 1))).toBeUndefined()
-  expect(weightsOfParts(shares(0, 0))).toBeUndefined()
+  expect(partsToWeights(shares(1, 1, 1))).toEqual({ weights, parts: 3 })
+  expect(partsToWeights(shares(10_000))).toMatchObject({ parts: 10_000 })
+  expect(partsToWeights(shares(10_000, 1))).toBeUndefined()
+  expect(partsToWeights(shares(0, 0))).toBeUndefined()
 })

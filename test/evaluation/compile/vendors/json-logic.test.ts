@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { FlagsError } from '../../../../src/base/errors.ts'
 import { parseFlag } from '../../../../src/evaluation/compile/check/parse.ts'
-import { explanationOf } from '../../../../src/evaluation/compile/explain/explanation.ts'
+import { explainEvaluation } from '../../../../src/evaluation/compile/explain/explanation.ts'
 import type { Json } from '../../../../src/evaluation/model/model.ts'
 import { createRuleset } from '../../../../src/evaluation/ruleset/ruleset.ts'
 import { heavy } from '../../../support/heavy.ts'
@@ -108,7 +108,7 @@ test('an invalid expression from a peer affects only contexts that reach it', ()
 
 test('an expression shows in the trace of an evaluation', () => {
   const found = rulesetOf([flag({ var: 'beta' })]).find('default', 'default', 'f')
-  const { steps } = explanationOf(found!, { beta: true }, 0)
+  const { steps } = explainEvaluation(found!, { beta: true }, 0)
   expect(steps).toContainEqual({
     kind: 'condition',
     at: 'rules[0].if',

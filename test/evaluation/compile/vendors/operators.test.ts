@@ -1,7 +1,7 @@
 import { beforeEach, expect, test } from 'vitest'
 import { provideAllLibraries } from '../../../../src/evaluation/compile/all-libraries.ts'
 import { CompileError } from '../../../../src/evaluation/compile/compilation.ts'
-import { operatorNamed } from '../../../../src/evaluation/compile/conditions/operators.ts'
+import { resolveOperator } from '../../../../src/evaluation/compile/conditions/operators.ts'
 import { resetItemSteps } from '../../../../src/evaluation/compile/deciding.ts'
 import { vendorRules } from '../../../../src/evaluation/compile/vendors/vendor-rules.ts'
 import type { Json, Operator } from '../../../../src/evaluation/model/model.ts'
@@ -102,7 +102,7 @@ const rows: Row[] = [
 test.each(rows)(
   '%s %j holds for what it means there, and for nothing else',
   (op, values, holds, fails, fold = false) => {
-    const compare = operatorNamed(op)(values, fold)
+    const compare = resolveOperator(op)(values, fold)
     for (const actual of holds) expect(compare(actual, noonMs), String(actual)).toBe(true)
     for (const actual of fails) expect(compare(actual, noonMs), String(actual)).toBe(false)
   },
@@ -125,7 +125,7 @@ test.each<[Operator, Json[], string, string]>([
   ['flagd:in', [], '.values', 'must name at least one value'],
   ['flagd:ends_with', [], '.values', 'must name at least one value'],
 ])('%s rejects %j', (op, values, within, message) => {
-  const compile = () => operatorNamed(op)(values, false)
+  const compile = () => resolveOperator(op)(values, false)
   expect(compile).toThrow(CompileError)
   expect(compile).toThrow(expect.objectContaining({ message, within }))
 })

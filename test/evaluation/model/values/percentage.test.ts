@@ -2,9 +2,9 @@ import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import type { Targeting } from '../../../../src/evaluation/model/model.ts'
 import {
+  createPercentageServe,
   isInHundredths,
   parsePercentage,
-  percentageServe,
   toPercent,
   withPercentage,
 } from '../../../../src/evaluation/model/values/percentage.ts'
@@ -55,13 +55,13 @@ test.each<[what: string, variations: string[], inForce: Targeting, rest: string]
     { variation: 'on', weight: 1_234 },
     { variation: rest, weight: 8_766 },
   ]
-  expect(percentageServe(12.34, variations, inForce)).toEqual({ rollout: { weights } })
+  expect(createPercentageServe(12.34, variations, inForce)).toEqual({ rollout: { weights } })
 })
 
 test('a percentage that leaves open who gets what is rejected', () => {
-  expect(percentageServe(5, ['on', 'a', 'b'], {})).toBe(noOff)
-  expect(percentageServe(5, ['on'], {})).toBe(noOff)
-  expect(percentageServe(5, ['on', 'off'], {}, 'new')).toBe(
+  expect(createPercentageServe(5, ['on', 'a', 'b'], {})).toBe(noOff)
+  expect(createPercentageServe(5, ['on'], {})).toBe(noOff)
+  expect(createPercentageServe(5, ['on', 'off'], {}, 'new')).toBe(
     'requires a variation "new". Use a complete rollout instead',
   )
 })
@@ -69,7 +69,7 @@ test('a percentage that leaves open who gets what is rejected', () => {
 test('a new percentage keeps how the rollout in force puts subjects into buckets, and nothing else of it', () => {
   const hashing = { algorithm: 'goff', bucketBy: 'org', salt: '', buckets: 100 } as const
   const rollout = { ...hashing, coverage: 5, weights: [{ variation: 'on', weight: 10_000 }] }
-  expect(percentageServe(100, ['on', 'off'], { fallthrough: { rollout } })).toEqual({
+  expect(createPercentageServe(100, ['on', 'off'], { fallthrough: { rollout } })).toEqual({
     rollout: {
       ...hashing,
       weights: [
@@ -86,7 +86,7 @@ test('a new percentage keeps the order of the variations, so that all subjects o
     { variation: 'on', weight: on },
   ]
   const inForce = { fallthrough: { rollout: { weights: split(1_000) } } }
-  expect(percentageServe(20, ['on', 'off'], inForce)).toEqual({ rollout: { weights: split(2_000) } })
+  expect(createPercentageServe(20, ['on', 'off'], inForce)).toEqual({ rollout: { weights: split(2_000) } })
 })
 
 test('a new percentage of one variation keeps the proportions of the others, and adds up to 100 %', () => {

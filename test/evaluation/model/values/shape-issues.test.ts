@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { z } from 'zod'
-import { shapeIssues } from '../../../../src/evaluation/model/values/shape-issues.ts'
+import { toShapeIssues } from '../../../../src/evaluation/model/values/shape-issues.ts'
 
 test.each([
   [z.array(z.string()).min(1), [], 'must have at least 1 item'],
@@ -8,5 +8,5 @@ test.each([
   [z.number().max(100), 140, 'must be at most 100'],
   [z.number().gt(0), 0, 'must be more than 0'],
 ])('a value beyond a limit leads to a sentence with the limit', (schema, value, message) => {
-  expect(shapeIssues(schema.safeParse(value).error)).toMatchObject([{ path: '', message }])
+  expect(toShapeIssues(schema.safeParse(value).error)).toMatchObject([{ path: '', message }])
 })

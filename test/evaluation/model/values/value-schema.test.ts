@@ -1,7 +1,7 @@
 import { Ajv } from 'ajv'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { valueIssues } from '../../../../src/evaluation/model/values/value-schema.ts'
+import { checkVariationValues } from '../../../../src/evaluation/model/values/value-schema.ts'
 import { inputCount } from '../../../support/input-count.ts'
 
 const limits = { type: 'object', properties: { max: { type: 'integer', default: 5 } }, required: ['max'] }
@@ -20,22 +20,24 @@ test.each([
   ['a pattern for names', { propertyNames: { pattern: '(a+)+$' } }, {}, 'schema.propertyNames.pattern'],
   ['an unknown type', { type: 'strin' }, 'x', 'schema.type'],
 ])('%s is an issue with its path', (_what, schema, value, path) => {
-  expect(valueIssues({ schema, variations: { a: value } })).toMatchObject([{ path }])
+  expect(checkVariationValues({ schema, variations: { a: value } })).toMatchObject([{ path }])
 })
 
 test('valid values have no issues, and large ones are rejected quickly', () => {
-  expect(valueIssues({ schema: limits, variations: { a: { max: 10, more: true }, b: { max: 0 } } })).toEqual([])
+  expect(checkVariationValues({ schema: limits, variations: { a: { max: 10, more: true }, b: { max: 0 } } })).toEqual(
+    [],
+  )
   expect(
-    valueIssues({
+    checkVariationValues({
       schema: { type: 'object', properties: { default: { type: 'string' } } },
       variations: { a: { default: 1 } },
     }),
   ).toMatchObject([{ path: 'variations.a.default' }])
   const anyOf = Array.from({ length: 2_000 }, (_, index) => ({ const: index }))
   const value = Array.from({ length: 5_000 }, () => -1)
-  expect(valueIssues({ schema: { type: 'array', items: { anyOf } }, variations: { a: value } })).toMatchObject([
-    { message: 'is too large to check with the schema' },
-  ])
+  expect(checkVariationValues({ schema: { type: 'array', items: { anyOf } }, variations: { a: value } })).toMatchObject(
+    [{ message: 'is too large to check with the schema' }],
+  )
 })
 
 const names = fc.constantFrom('a', 'b', 'c')
@@ -78,7 +80,9 @@ test('values match a schema like in another implementation', () => {
     fc.property(schema, fc.array(json, { minLength: 5, maxLength: 5 }), (keywords, values) => {
       const validate = ajv.compile(keywords)
       const definition = { schema: keywords as never, variations: Object.fromEntries(values.entries()) as never }
-      const faulty = new Set(valueIssues(definition).map(({ path }) => Number(/^variations\.(\d)/.exec(path)?.[1])))
+      const faulty = new Set(
+        checkVariationValues(definition).map(({ path }) => Number(/^variations\.(\d)/.exec(path)?.[1])),
+      )
       expect(values.map((_, index) => !faulty.has(index))).toEqual(values.map((value) => validate(value)))
     }),
     { numRuns: inputCount() },

@@ -2,10 +2,10 @@ import { expect, test } from 'vitest'
 import { parseJson } from '../../../../src/base/json/parse-json.ts'
 import {
   findIllFormed,
+  formatPath,
   joinPath,
   nestsDeeperThan,
-  pathText,
-  repaired,
+  repairJson,
 } from '../../../../src/evaluation/model/values/well-formed.ts'
 
 const half = '\ud83d'
@@ -30,8 +30,8 @@ test.each<[value: unknown, fault: [path: string, message: string] | undefined]>(
 
 test('a repaired value has no issue but numbers that are too large', () => {
   const value = parseJson('{"a": ["x\\ud83d", 1, null], "\\ud83d": true, "__proto__": 2, "b": [[[[1]]]]}')
-  expect(repaired(value, 3)).toEqual({ a: ['x\ufffd', 1, null], '\ufffd': true, b: [[null]] })
-  expect(findIllFormed(repaired(value, 3), 3)).toBeUndefined()
+  expect(repairJson(value, 3)).toEqual({ a: ['x\ufffd', 1, null], '\ufffd': true, b: [[null]] })
+  expect(findIllFormed(repairJson(value, 3), 3)).toBeUndefined()
 })
 
 test('lists and objects nest; what they hold at last does not', () => {
@@ -45,5 +45,5 @@ test('a path names properties by dots, and odd ones and items in brackets', () =
   expect(joinPath('a', 'b-c_$1')).toBe('a.b-c_$1')
   expect(joinPath('a', 'b.c')).toBe('a["b.c"]')
   expect(joinPath('a', '')).toBe('a[""]')
-  expect(pathText(['rules', 0, 'if', 'odd name', 3])).toBe('rules[0].if["odd name"][3]')
+  expect(formatPath(['rules', 0, 'if', 'odd name', 3])).toBe('rules[0].if["odd name"][3]')
 })

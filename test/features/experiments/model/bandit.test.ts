@@ -1,7 +1,7 @@
 import { pino } from 'pino'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { randomFraction, seededRandom } from '../../../../src/base/random.ts'
-import { rolloutIn } from '../../../../src/evaluation/model/served.ts'
+import { findDefaultRollout } from '../../../../src/evaluation/model/served.ts'
 import { firstServed } from '../../../../src/features/experiments/model/compare.ts'
 import { ComparisonSample } from '../../../../src/features/experiments/model/comparison-sample.ts'
 import { ComparisonsInForce } from '../../../../src/features/experiments/model/comparisons-in-force.ts'
@@ -130,6 +130,7 @@ test('the bandits of two environments both learn, even after an unrelated change
     now: () => ({ wallMs: Date.now() }),
     logger: pino({ enabled: false }),
   } as unknown as AutomationDeps).checkRollouts()
-  const bestIn = (name: string) => rolloutIn(catalog.flags.get('default', 'headline')!, name)?.weights[2]?.weight
+  const bestIn = (name: string) =>
+    findDefaultRollout(catalog.flags.get('default', 'headline')!, name)?.weights[2]?.weight
   await expect.poll(() => ['default', 'production'].map(bestIn)).toEqual([9_000, 9_000])
 })

@@ -2,9 +2,9 @@ import { selectsUsers, serveOthersOff } from '../../../../authoring/edits/only-t
 import { scheduleChange } from '../../../../authoring/edits/schedule-change.ts'
 import { withEnvironmentSettings } from '../../../../authoring/edits/with-settings.ts'
 import { clusterNow } from '../../../../base/cluster-clock.ts'
-import { settingsIn } from '../../../../evaluation/model/effective-settings.ts'
+import { getEffectiveSettings } from '../../../../evaluation/model/effective-settings.ts'
 import type { Flag } from '../../../../evaluation/model/model.ts'
-import { servedIn } from '../../../../evaluation/model/served.ts'
+import { resolveDefaultResult } from '../../../../evaluation/model/served.ts'
 import { Button } from '../../../components/button.tsx'
 import { formatExactTime } from '../../../components/format.ts'
 import { type Draft, updateDraft } from '../../../state/drafts.ts'
@@ -23,15 +23,15 @@ interface Choices {
  * narrow the launch or to give early access, so this returns both drafts. Otherwise, it returns undefined.
  */
 export function findLaunchChoices({ base, mine }: Draft, environment: string): Choices | undefined {
-  const saved = settingsIn(base, environment)
+  const saved = getEffectiveSettings(base, environment)
   const [launch, ...later] = saved.switchSchedule.filter(({ at }) => Date.parse(at) > clusterNow())
   const off = serveOthersOff(base, environment)
   if (!launch?.enabled || !off || Object.keys(base.variations).length > 2) return undefined
   try {
-    const { enabled, weights } = servedIn(mine, environment, Date.parse(launch.at))
-    const { targeting } = settingsIn(mine, environment)
+    const { enabled, weights } = resolveDefaultResult(mine, environment, Date.parse(launch.at))
+    const { targeting } = getEffectiveSettings(mine, environment)
     const reachesEveryone = enabled && weights.length === 1 && weights[0]?.variation !== off.variation
-    if (!reachesEveryone || servedIn(mine, environment, clusterNow()).enabled) return undefined
+    if (!reachesEveryone || resolveDefaultResult(mine, environment, clusterNow()).enabled) return undefined
     if (selectsUsers(saved.targeting, off) || !selectsUsers(targeting, off)) return undefined
     const narrowed = withEnvironmentSettings(mine, environment, { fallthrough: off }) as Flag
     const switchSchedule = later.length > 0 ? later : undefined

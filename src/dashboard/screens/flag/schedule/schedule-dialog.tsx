@@ -10,10 +10,10 @@ import {
 } from '../../../../authoring/edits/schedule-change.ts'
 import { clusterNow } from '../../../../base/cluster-clock.ts'
 import { isProduction } from '../../../../base/production.ts'
-import { settingsIn } from '../../../../evaluation/model/effective-settings.ts'
+import { getEffectiveSettings } from '../../../../evaluation/model/effective-settings.ts'
 import type { Flag, Weight } from '../../../../evaluation/model/model.ts'
 import { bucketsCount } from '../../../../evaluation/model/names.ts'
-import { offOf, rolloutIn, servedIn } from '../../../../evaluation/model/served.ts'
+import { findDefaultRollout, findOffVariation, resolveDefaultResult } from '../../../../evaluation/model/served.ts'
 import type { ListedStop } from '../../../../schemas/stops.ts'
 import { SelectField, TextField } from '../../../components/fields.tsx'
 import { formatExactTime } from '../../../components/format.ts'
@@ -45,7 +45,7 @@ interface ScheduleDialogProps {
 export function ScheduleDialog({ flag, onClose }: ScheduleDialogProps) {
   const name = environment.value
   const names = Object.keys(flag.variations)
-  const off = serveOthersOff(flag, name)?.variation ?? offOf(flag)
+  const off = serveOthersOff(flag, name)?.variation ?? findOffVariation(flag)
   const main = names.find((one) => one !== off) ?? off
   const share = (chosen: string, weight: number) => splitWeights(names, off, { variation: chosen, weight })
   const [time, setTime] = useState(() => suggestTime(flag, name))
@@ -61,7 +61,8 @@ export function ScheduleDialog({ flag, onClose }: ScheduleDialogProps) {
   } as const
   const query = { namespace: flag.namespace, key: flag.key, environment: name, held: 'true' }
   const { body } = useResponse<{ readonly stops: readonly ListedStop[] }>('/stops', query, flag.version)
-  const isKilled = body?.stops.some(({ action }) => action === 'off') && !servedIn(flag, name, clusterNow()).enabled
+  const isKilled =
+    body?.stops.some(({ action }) => action === 'off') && !resolveDefaultResult(flag, name, clusterNow()).enabled
   const plan = isKilled ? t.killed : planChange(flag, name, Date.parse(time), choices[audience])
   const base = draft.value?.base ?? flag
   const isValid = typeof plan !== 'string'
@@ -75,7 +76,7 @@ export function ScheduleDialog({ flag, onClose }: ScheduleDialogProps) {
     await saveDraft({ base, mine }, reason)
     // A node drops a turn-on that a kill switch forbids, and only warns about it.
     const stored = flags.peek().get(flag.key) ?? mine
-    if (audience !== 'off' && !servedIn(stored, name, Date.parse(time)).enabled) throw new Error(t.killed)
+    if (audience !== 'off' && !resolveDefaultResult(stored, name, Date.parse(time)).enabled) throw new Error(t.killed)
     showWritten(t.done(flag.key, formatExactTime(time)))
   }
   return (
@@ -155,8 +156,8 @@ function sumWeights(weights: readonly Weight[]): number {
 function planChange(flag: Flag, name: string, atMs: number, weights: ScheduledChange['weights']): Flag | string {
   if (!(atMs > clusterNow())) return t.past
   if (weights !== 'off') {
-    if (rolloutIn(flag, name)?.waitingSteps || rolloutIn(flag, name)?.bandit) return t.automatic
-    if (servedIn(flag, name, atMs).weights.length === 0) return t.noDefault
+    if (findDefaultRollout(flag, name)?.waitingSteps || findDefaultRollout(flag, name)?.bandit) return t.automatic
+    if (resolveDefaultResult(flag, name, atMs).weights.length === 0) return t.noDefault
     if (sumWeights(weights) !== bucketsCount) return capitalize(taskTexts.faults.sum(sumWeights(weights) / 100))
   }
   const change = { at: new Date(atMs).toISOString(), weights }
@@ -173,14 +174,16 @@ function findRemovedTime(before: Flag, after: Flag, name: string): number | unde
 }
 
 function isTargeted(flag: Flag, name: string): boolean {
-  const { rules = [], overrides = {} } = settingsIn(flag, name).targeting
+  const { rules = [], overrides = {} } = getEffectiveSettings(flag, name).targeting
   return rules.length + Object.keys(overrides).length > 0
 }
 
 /** A flag that is off launches to the audience that it has been given. One that is on can only get a wider one. */
 function suggestAudience(flag: Flag, name: string, off: string, atMs: number): Audience {
-  const leavesOthersOff = servedIn(flag, name, atMs).weights.every((one) => one.variation === off || one.weight === 0)
-  return isTargeted(flag, name) && leavesOthersOff && !servedIn(flag, name, clusterNow()).enabled
+  const leavesOthersOff = resolveDefaultResult(flag, name, atMs).weights.every(
+    (one) => one.variation === off || one.weight === 0,
+  )
+  return isTargeted(flag, name) && leavesOthersOff && !resolveDefaultResult(flag, name, clusterNow()).enabled
     ? 'targeted'
     : 'everyone'
 }

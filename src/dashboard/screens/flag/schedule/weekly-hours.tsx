@@ -1,5 +1,5 @@
 import { withWeeklyHours } from '../../../../authoring/edits/weekly-hours.ts'
-import { settingsIn } from '../../../../evaluation/model/effective-settings.ts'
+import { getEffectiveSettings } from '../../../../evaluation/model/effective-settings.ts'
 import type { Rule, TimeWindow } from '../../../../evaluation/model/model.ts'
 import { Button } from '../../../components/button.tsx'
 import { setPart, shown } from '../../../state/drafts.ts'
@@ -39,7 +39,7 @@ export function WeeklyHours({ hours, rules, isNew }: WeeklyHoursProps) {
 /** Sets the weekly hours of the flag in the selected environment. Undefined removes them. */
 export function setHours(rules: readonly Rule[], next: TimeWindow | undefined): void {
   const flag = shown.peek()
-  const off = flag && settingsIn(flag, environment.peek()).targeting.offVariation
+  const off = flag && getEffectiveSettings(flag, environment.peek()).targeting.offVariation
   if (off !== undefined) setPart('rules', withWeeklyHours(rules, next, off))
 }
 

@@ -5,12 +5,12 @@ import type { Json } from '../../../../evaluation/model/model.ts'
 import { operatorNames } from '../../../../evaluation/model/operator-names.ts'
 import { toSharedKey } from '../../../../evaluation/model/override-keys.ts'
 import {
-  ambiguousComma,
-  comparedValues,
+  explainAmbiguousComma,
   formatValues,
+  listComparedValues,
   parseValues,
 } from '../../../../evaluation/model/values/typed-values.ts'
-import { conditionsOf } from '../../../../evaluation/model/walk-conditions.ts'
+import { walkConditions } from '../../../../evaluation/model/walk-conditions.ts'
 import type { Condition, Operator } from '../../../api/types.ts'
 import { RemoveButton } from '../../../components/button.tsx'
 import { SelectField, TextField } from '../../../components/fields.tsx'
@@ -91,7 +91,7 @@ function SegmentField({ segment, onChange }: SegmentFieldProps) {
 const usedAttributes = computed(() => {
   const settings = [...flags.value.values()].flatMap((flag) => [flag, ...Object.values(flag.environments ?? {})])
   const names = settings
-    .flatMap(conditionsOf)
+    .flatMap(walkConditions)
     .flatMap((condition) => ('attribute' in condition ? condition.attribute : []))
   return [...new Set(['targetingKey', ...names])].sort()
 })
@@ -134,8 +134,8 @@ function Comparison({ known, condition, onChange }: ComparisonProps) {
         label={t.values}
         items={values}
         parse={(text) => {
-          const comparison = { op, known: hasValues ? values : comparedValues(known, attribute) }
-          return ambiguousComma(text, comparison) ?? parseValues(text, comparison)
+          const comparison = { op, known: hasValues ? values : listComparedValues(known, attribute) }
+          return explainAmbiguousComma(text, comparison) ?? parseValues(text, comparison)
         }}
         format={(items) => (hasValues ? formatValues(items, { op }) : '')}
         onChange={(next) => onChange({ ...condition, values: [...next] })}

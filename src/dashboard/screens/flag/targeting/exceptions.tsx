@@ -2,7 +2,7 @@ import { useState } from 'preact/hooks'
 import type { Piece } from '../../../../authoring/description/describe-rule.ts'
 import { subjectName } from '../../../../authoring/description/describe-rule.ts'
 import { formatList, parseList } from '../../../../base/text/list-text.ts'
-import { offOf, onOf } from '../../../../evaluation/model/served.ts'
+import { findOffVariation, findOnVariation } from '../../../../evaluation/model/served.ts'
 import { sameJson } from '../../../../evaluation/model/values/same-json.ts'
 import type { Flag, Overrides } from '../../../api/types.ts'
 import { Button, RemoveButton } from '../../../components/button.tsx'
@@ -78,7 +78,7 @@ export function createInitialTarget(flag: Flag, user: string = t.newUser): Overr
 }
 
 function createBlank(flag: Flag): Exception {
-  return { attribute: 'targetingKey', values: [], variation: onOf(flag) || offOf(flag) }
+  return { attribute: 'targetingKey', values: [], variation: findOnVariation(flag) || findOffVariation(flag) }
 }
 
 function describeTargets(all: readonly Exception[]): readonly Piece[] {

@@ -1,13 +1,13 @@
 import { useState } from 'preact/hooks'
 import { clusterNow } from '../../../../base/cluster-clock.ts'
-import { settingsIn } from '../../../../evaluation/model/effective-settings.ts'
+import { getEffectiveSettings } from '../../../../evaluation/model/effective-settings.ts'
 import {
+  addExistingUsersRules,
   assignedAttribute,
-  isForExisting,
-  loseVariation,
-  rulesForExisting,
+  isExistingUsersRule,
+  takesVariationAway,
 } from '../../../../evaluation/model/existing-users.ts'
-import { servedIn } from '../../../../evaluation/model/served.ts'
+import { resolveDefaultResult } from '../../../../evaluation/model/served.ts'
 import type { Flag } from '../../../api/types.ts'
 import { SelectField, TextField } from '../../../components/fields.tsx'
 import { setPart } from '../../../state/drafts.ts'
@@ -21,17 +21,25 @@ export function ExistingUsers({ flag, stored }: { readonly flag: Flag; readonly 
   const [isDated, setDated] = useState(true)
   const [attribute, setAttribute] = useState('')
   const name = environment.value
-  const { targeting } = settingsIn(stored, name)
-  const { rules = [] } = settingsIn(flag, name).targeting
+  const { targeting } = getEffectiveSettings(stored, name)
+  const { rules = [] } = getEffectiveSettings(flag, name).targeting
   const nowMs = clusterNow()
-  const { enabled, weights } = servedIn(stored, name, nowMs)
+  const { enabled, weights } = resolveDefaultResult(stored, name, nowMs)
   const former = { flag, targeting: { ...targeting, rules }, weights }
   const held = new Set(targeting.rules?.map(({ id }) => id))
-  const isAdded = rules.some((rule) => isForExisting(rule) && !held.has(rule.id))
-  if (!hasPermission('write') || !enabled || isAdded || !loseVariation(former, servedIn(flag, name, nowMs).weights))
+  const isAdded = rules.some((rule) => isExistingUsersRule(rule) && !held.has(rule.id))
+  if (
+    !hasPermission('write') ||
+    !enabled ||
+    isAdded ||
+    !takesVariationAway(former, resolveDefaultResult(flag, name, nowMs).weights)
+  )
     return null
   const add = () =>
-    setPart('rules', rulesForExisting(former, isDated ? attribute : assignedAttribute, new Date(nowMs).toISOString()))
+    setPart(
+      'rules',
+      addExistingUsersRules(former, isDated ? attribute : assignedAttribute, new Date(nowMs).toISOString()),
+    )
   return (
     <details class="card">
       <summary>{t.heading}</summary>

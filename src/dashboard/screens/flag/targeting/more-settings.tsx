@@ -1,5 +1,5 @@
 import { findWeeklyHours } from '../../../../authoring/edits/weekly-hours.ts'
-import { settingsIn } from '../../../../evaluation/model/effective-settings.ts'
+import { getEffectiveSettings } from '../../../../evaluation/model/effective-settings.ts'
 import type { Flag } from '../../../api/types.ts'
 import { Button } from '../../../components/button.tsx'
 import { Panels } from '../../../frame/panels.tsx'
@@ -23,7 +23,7 @@ interface MoreSettingsProps {
 /** Adds settings that the flag does not have in the selected environment. */
 export function MoreSettings({ flag, stored, onAdd, onPlan }: MoreSettingsProps) {
   if (!hasPermission('write')) return null
-  const { targeting } = settingsIn(flag, environment.value)
+  const { targeting } = getEffectiveSettings(flag, environment.value)
   const { rules = [], prerequisites = [], overrides = {}, offVariation } = targeting
   const add = (name: string, change: () => void) => () => {
     onAdd(name)

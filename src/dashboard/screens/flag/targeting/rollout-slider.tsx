@@ -1,8 +1,8 @@
 import { useLayoutEffect, useState } from 'preact/hooks'
 import { clusterNow } from '../../../../base/cluster-clock.ts'
-import { settingsIn } from '../../../../evaluation/model/effective-settings.ts'
-import { onOf, rolledOut, servedIn } from '../../../../evaluation/model/served.ts'
-import { percentageServe } from '../../../../evaluation/model/values/percentage.ts'
+import { getEffectiveSettings } from '../../../../evaluation/model/effective-settings.ts'
+import { findOnVariation, findRolloutShare, resolveDefaultResult } from '../../../../evaluation/model/served.ts'
+import { createPercentageServe } from '../../../../evaluation/model/values/percentage.ts'
 import type { Flag, Serve } from '../../../api/types.ts'
 import { Button } from '../../../components/button.tsx'
 import { now, percent } from '../../../components/format.ts'
@@ -28,7 +28,9 @@ export function RolloutSlider({ flag, stored }: SliderProps) {
   useLayoutEffect(() => {
     if (isOpened) document.querySelector<HTMLElement>('.slider input')?.focus()
   }, [isOpened])
-  const isSplit = [flag, stored].some((one) => servedIn(one, environment.value, now.value).weights.length > 1)
+  const isSplit = [flag, stored].some(
+    (one) => resolveDefaultResult(one, environment.value, now.value).weights.length > 1,
+  )
   if (isSplit || isOpened) return <Slider flag={flag} stored={stored} />
   if (!hasPermission('write')) return null
   return (
@@ -43,16 +45,16 @@ export function RolloutSlider({ flag, stored }: SliderProps) {
 /** A slider for the default rollout, and 100 circles that each represent 1% of the users. */
 function Slider({ flag, stored }: SliderProps) {
   const name = environment.value
-  const before = servedIn(stored, name, clusterNow())
-  const after = servedIn(flag, name, clusterNow())
-  const share = rolledOut(flag, after) ?? 0
+  const before = resolveDefaultResult(stored, name, clusterNow())
+  const after = resolveDefaultResult(flag, name, clusterNow())
+  const share = findRolloutShare(flag, after) ?? 0
   const isOff = !before.enabled && !after.enabled
   // A flag that the draft turns on or off has no users before or after.
-  const was = before.enabled || isOff ? (rolledOut(stored, before) ?? 0) : 0
+  const was = before.enabled || isOff ? (findRolloutShare(stored, before) ?? 0) : 0
   const is = after.enabled || isOff ? share : 0
   const low = Math.min(was, is)
   const high = Math.max(was, is)
-  const main = onOf(flag)
+  const main = findOnVariation(flag)
   const set = (next: number) =>
     setPart('fallthrough', withShare(flag, next, findCoverage(stored) ?? findCoverage(flag)))
   return (
@@ -114,8 +116,8 @@ function People({ low, high }: { readonly low: number; readonly high: number }) 
  * draft: a larger one, and a larger weight within it, both keep the included users.
  */
 function withShare(flag: Flag, share: number, stored: number | undefined): Serve | undefined {
-  const { targeting } = settingsIn(flag, environment.value)
-  const main = onOf(flag)
+  const { targeting } = getEffectiveSettings(flag, environment.value)
+  const main = findOnVariation(flag)
   const held = targeting.fallthrough
   if (held && 'rollout' in held && held.rollout.weights.length === 2) {
     const { schedule: _s, curve: _c, waitingSteps: _w, release: _r, ...rollout } = held.rollout
@@ -127,11 +129,11 @@ function withShare(flag: Flag, share: number, stored: number | undefined): Serve
     }))
     return { rollout: { ...rollout, weights, ...(coverage !== undefined && { coverage }) } }
   }
-  const serve = percentageServe(share / 100, Object.keys(flag.variations), targeting, main)
+  const serve = createPercentageServe(share / 100, Object.keys(flag.variations), targeting, main)
   return typeof serve === 'string' ? held : serve
 }
 
 function findCoverage(flag: Flag): number | undefined {
-  const { fallthrough } = settingsIn(flag, environment.value).targeting
+  const { fallthrough } = getEffectiveSettings(flag, environment.value).targeting
   return fallthrough && 'rollout' in fallthrough ? fallthrough.rollout.coverage : undefined
 }

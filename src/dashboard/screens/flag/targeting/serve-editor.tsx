@@ -2,8 +2,8 @@ import { arrangeWeights } from '../../../../authoring/edits/arrange-weights.ts'
 import { isDefaultStickiness } from '../../../../authoring/edits/default-stickiness.ts'
 import { createSiblingRollout } from '../../../../authoring/edits/rule-percentages.ts'
 import { formatList, parseList } from '../../../../base/text/list-text.ts'
-import { settingsIn } from '../../../../evaluation/model/effective-settings.ts'
-import { offOf, onOf } from '../../../../evaluation/model/served.ts'
+import { getEffectiveSettings } from '../../../../evaluation/model/effective-settings.ts'
+import { findOffVariation, findOnVariation } from '../../../../evaluation/model/served.ts'
 import type { Flag, Serve } from '../../../api/types.ts'
 import { SelectField } from '../../../components/fields.tsx'
 import { PercentField } from '../../../components/percent-field.tsx'
@@ -30,12 +30,12 @@ export function ServeEditor({ flag, serve, onChange }: ServeEditorProps) {
       return
     }
     // Users without a key get the last variation, and a larger first share keeps its users.
-    const [first = '', ...others] = names.length === 2 ? [onOf(flag), offOf(flag)] : names
+    const [first = '', ...others] = names.length === 2 ? [findOnVariation(flag), findOffVariation(flag)] : names
     const weights = [
       { variation: first, weight: 5_000 },
       ...others.slice(0, 1).map((variation) => ({ variation, weight: 5_000 })),
     ]
-    onChange({ rollout: createSiblingRollout(weights, settingsIn(flag, environment.value).targeting) })
+    onChange({ rollout: createSiblingRollout(weights, getEffectiveSettings(flag, environment.value).targeting) })
   }
   function weigh(variation: string, next: number): void {
     const former = rollout?.weights ?? []

@@ -1,6 +1,6 @@
 import { findRollout } from '../../../../authoring/edits/keep-hashes.ts'
 import { selectsUsers, serveOthersOff } from '../../../../authoring/edits/only-targeted.ts'
-import { settingsIn } from '../../../../evaluation/model/effective-settings.ts'
+import { getEffectiveSettings } from '../../../../evaluation/model/effective-settings.ts'
 import type { Flag, Targeting } from '../../../../evaluation/model/model.ts'
 import { canBeOn } from '../../../../evaluation/model/stop.ts'
 import { draft, setPart } from '../../../state/drafts.ts'
@@ -13,10 +13,13 @@ import { environment } from '../../../state/scope.ts'
 export function setTargeting(flag: Flag, name: 'rules' | 'overrides', value: Targeting[typeof name]): void {
   const selected = environment.peek()
   const stored = draft.peek()?.base ?? flag
-  const [saved, edited] = [settingsIn(stored, selected).targeting, settingsIn(flag, selected).targeting]
+  const [saved, edited] = [
+    getEffectiveSettings(stored, selected).targeting,
+    getEffectiveSettings(flag, selected).targeting,
+  ]
   const off = serveOthersOff(flag, selected)
   setPart(name, value)
-  if (!off || canBeOn(settingsIn(stored, selected)) || findRollout(edited.fallthrough)) return
+  if (!off || canBeOn(getEffectiveSettings(stored, selected)) || findRollout(edited.fallthrough)) return
   const isSelecting = selectsUsers({ ...edited, [name]: value }, off)
   if (!selectsUsers(saved, off) && isSelecting !== selectsUsers(edited, off))
     setPart('fallthrough', isSelecting ? off : saved.fallthrough)

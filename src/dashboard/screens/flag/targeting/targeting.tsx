@@ -3,9 +3,15 @@ import { describeRule, describeServe } from '../../../../authoring/description/d
 import { fallthroughLabel } from '../../../../authoring/description/part-labels.ts'
 import { findWeeklyHours, isHoursRule } from '../../../../authoring/edits/weekly-hours.ts'
 import { releaseState } from '../../../../authoring/releases/states.ts'
-import { settingsIn } from '../../../../evaluation/model/effective-settings.ts'
-import { placeOfNewRule } from '../../../../evaluation/model/existing-users.ts'
-import { offOf, onOf, rolledOut, rolloutIn, servedIn } from '../../../../evaluation/model/served.ts'
+import { getEffectiveSettings } from '../../../../evaluation/model/effective-settings.ts'
+import { findNewRuleIndex } from '../../../../evaluation/model/existing-users.ts'
+import {
+  findDefaultRollout,
+  findOffVariation,
+  findOnVariation,
+  findRolloutShare,
+  resolveDefaultResult,
+} from '../../../../evaluation/model/served.ts'
 import { sameJson } from '../../../../evaluation/model/values/same-json.ts'
 import type { Flag, Rule } from '../../../api/types.ts'
 import { overviewAt } from '../../../changes/lines.ts'
@@ -48,7 +54,7 @@ export function Targeting({ flag: stored }: { readonly flag: Flag }) {
         <GetStarted flag={flag} onPlan={() => setPlanning(true)} />
         <Rules key={environment.value} flag={flag} stored={stored} onPlan={() => setPlanning(true)} />
         <ExistingUsers flag={flag} stored={stored} />
-        {(!isReleasing(flag, stored) || settingsIn(flag, environment.value).switchSchedule.length > 0) && (
+        {(!isReleasing(flag, stored) || getEffectiveSettings(flag, environment.value).switchSchedule.length > 0) && (
           <ScheduleCard flag={flag} />
         )}
         {isPlanning && <ScheduleDialog flag={flag} onClose={() => setPlanning(false)} />}
@@ -71,12 +77,12 @@ interface RulesProps {
 }
 
 function Rules({ flag, stored, onPlan }: RulesProps) {
-  const { targeting } = settingsIn(flag, environment.value)
+  const { targeting } = getEffectiveSettings(flag, environment.value)
   const { rules: filled = [], fallthrough } = targeting
   const [rules, setRules] = useBlankRows(filled, isBlankRule, (next) => setTargeting(flag, 'rules', next))
   const [added, setAdded] = useState<string>()
   const add = () => {
-    const place = placeOfNewRule(filled)
+    const place = findNewRuleIndex(filled)
     setAdded(`rules[${place}]`)
     setRules(filled.toSpliced(place, 0, newRule(flag)))
   }
@@ -95,7 +101,9 @@ function Rules({ flag, stored, onPlan }: RulesProps) {
       heading={t.heading}
       head={
         <>
-          <span class="quiet">{servedIn(flag, environment.value, now.value).enabled ? t.order : t.whenOn}</span>
+          <span class="quiet">
+            {resolveDefaultResult(flag, environment.value, now.value).enabled ? t.order : t.whenOn}
+          </span>
           <span class="grow" />
           {hasPermission('write') && (
             <Button look="ghost" icon="plus" onClick={add}>
@@ -153,9 +161,10 @@ function Rules({ flag, stored, onPlan }: RulesProps) {
         editor={<ServeEditor flag={flag} serve={fallthrough} onChange={(serve) => setPart('fallthrough', serve)} />}
       />
       <Panels place="release" flag={stored} />
-      {!isReleasing(flag, stored) && rolledOut(flag, servedIn(flag, environment.value, 0)) !== undefined && (
-        <RolloutSlider flag={flag} stored={stored} />
-      )}
+      {!isReleasing(flag, stored) &&
+        findRolloutShare(flag, resolveDefaultResult(flag, environment.value, 0)) !== undefined && (
+          <RolloutSlider flag={flag} stored={stored} />
+        )}
       <MoreSettings flag={flag} stored={stored} onAdd={setAdded} onPlan={onPlan} />
     </Card>
   )
@@ -165,12 +174,13 @@ function Rules({ flag, stored, onPlan }: RulesProps) {
 function isReleasing(draft: Flag, stored: Flag): boolean {
   const name = environment.value
   return (
-    releaseState(stored, name, now.value) === 'running' && sameJson(rolloutIn(draft, name), rolloutIn(stored, name))
+    releaseState(stored, name, now.value) === 'running' &&
+    sameJson(findDefaultRollout(draft, name), findDefaultRollout(stored, name))
   )
 }
 
 function newRule(flag: Flag): Rule {
-  return { if: blankCondition, serve: { variation: onOf(flag) || offOf(flag) } }
+  return { if: blankCondition, serve: { variation: findOnVariation(flag) || findOffVariation(flag) } }
 }
 
 function isBlankRule(rule: Rule): boolean {

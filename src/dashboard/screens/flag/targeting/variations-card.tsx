@@ -1,6 +1,6 @@
 import { useEffect, useRef, useState } from 'preact/hooks'
 import { listServable } from '../../../../authoring/edits/variations-in-effect.ts'
-import { settingsIn } from '../../../../evaluation/model/effective-settings.ts'
+import { getEffectiveSettings } from '../../../../evaluation/model/effective-settings.ts'
 import { inferType } from '../../../../evaluation/model/values/infer-type.ts'
 import { sameJson } from '../../../../evaluation/model/values/same-json.ts'
 import type { Flag, FlagType, Json } from '../../../api/types.ts'
@@ -49,7 +49,7 @@ export function VariationsCard({ flag }: { readonly flag: Flag }) {
   const describe = (name: string) =>
     t.usedIn(environments.value.filter((one) => listServable(flag, one).includes(name)))
   if (!hasPermission('write')) return flagType === 'json' ? <Values flag={flag} describe={describe} /> : null
-  const off = settingsIn(flag, environment.value).targeting.offVariation ?? ''
+  const off = getEffectiveSettings(flag, environment.value).targeting.offVariation ?? ''
   return (
     <details class="card" open={startsOpen}>
       <summary>{t.heading}</summary>
