@@ -1,9 +1,9 @@
 import { randomFraction, seededRandom } from '../../src/base/random.ts'
-import { armOf, firstServed, type Subjects } from '../../src/features/experiments/model/compare.ts'
+import { groupByFirstVariation, type Subjects, summarizeArm } from '../../src/features/experiments/model/compare.ts'
 import { ComparisonSample } from '../../src/features/experiments/model/comparison-sample.ts'
 import { thompsonWeights } from '../../src/features/experiments/model/statistics/thompson.ts'
 import { pooled } from '../../src/features/experiments/model/stratum.ts'
-import { subjectHash } from '../../src/features/experiments/model/subject-hash.ts'
+import { hashSubject } from '../../src/features/experiments/model/subject-hash.ts'
 import { sha256 } from '../../test/support/outcome-mesh.ts'
 
 export interface BanditRun {
@@ -33,7 +33,7 @@ export function lostBy({ seed, rates, users, floor, sliceUsers }: BanditRun): nu
     if (user > 0 && user % sliceUsers === 0) weights = learn(sample, floor, user)
     const variation = pick(weights, randomFraction(random) * 10_000)
     const rate = rates[variation] as number
-    const subject = { variation, hash: subjectHash(sha256(`${seed}-${user}`)), bucket: 0 }
+    const subject = { variation, hash: hashSubject(sha256(`${seed}-${user}`)), bucket: 0 }
     lost += best - rate
     sample.expose(pooled, subject, user)
     if (randomFraction(random) < rate) sample.track(pooled, subject, never, user)
@@ -42,7 +42,9 @@ export function lostBy({ seed, rates, users, floor, sliceUsers }: BanditRun): nu
 }
 
 function learn(sample: ComparisonSample, floor: number, atSeconds: number): number[] {
-  const arms = firstServed(sample).map((subjects: Subjects) => armOf(sample, subjects, event, atSeconds * 1_000))
+  const arms = groupByFirstVariation(sample).map((subjects: Subjects) =>
+    summarizeArm(sample, subjects, event, atSeconds * 1_000),
+  )
   return thompsonWeights(arms, floor)
 }
 

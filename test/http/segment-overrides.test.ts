@@ -1,7 +1,7 @@
 // @module-tag heavy
 import { hash } from 'node:crypto'
 import { describe, expect, test } from 'vitest'
-import { comparisonsOf, storedOrigin } from '../../src/features/experiments/model/comparison.ts'
+import { listFlagComparisons, storedOrigin } from '../../src/features/experiments/model/comparison.ts'
 import { vendorFiles } from '../support/generators/vendor-files.ts'
 import { adminKey } from './access-keys.ts'
 import { createPeopleTestbed } from './signed-in.ts'
@@ -189,7 +189,10 @@ test('repointing a reference restarts neither an experiment, nor a guard, nor a 
     ruleset
       .flags('default')
       .flatMap((flag) =>
-        comparisonsOf(flag, 'staging', { originOf: storedOrigin(ruleset), sha256: (text) => hash('sha256', text) }),
+        listFlagComparisons(flag, 'staging', {
+          findOrigin: storedOrigin(ruleset),
+          sha256: (text) => hash('sha256', text),
+        }),
       )
   const before = listComparisons()
   expect(before).toHaveLength(3)

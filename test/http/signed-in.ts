@@ -30,7 +30,7 @@ export function sessionsOf(catalog: CatalogCore) {
   return (name: string, groups: readonly string[] = ['staff'], issuer?: string): string => {
     const now = Date.now()
     const session = { name, claims: { groups }, provenMs: now, untilMs: now + 3_600_000 }
-    return sessions.tokenOf(
+    return sessions.issueToken(
       issuer === undefined ? { ...session, id: `person:${name}` } : { ...session, id: `job:${name}`, issuer },
     )
   }

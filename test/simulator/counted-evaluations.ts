@@ -5,7 +5,7 @@ import { EvaluationCounter } from '../../src/counters/evaluations/evaluation-cou
 import { parseSliceKey } from '../../src/counters/evaluations/slice.ts'
 import { Flush } from '../../src/counters/flush.ts'
 import { noStamp, type Stamp } from '../../src/crdt/stamp.ts'
-import { countsOf } from '../../src/features/usage/model/read-counts.ts'
+import { scanCounts } from '../../src/features/usage/model/read-counts.ts'
 import type { Collection } from '../../src/replica/ports.ts'
 import { AcknowledgedWrites } from './acknowledged-writes.ts'
 import type { SimNode } from './sim-node.ts'
@@ -176,9 +176,9 @@ function sumsOf(node: SimNode): Map<RunId, number> {
   const runs = new Set(Array.from(usage.records(), ({ key }) => key).flatMap((key) => parseSliceKey(key)?.run ?? []))
   for (const run of runs) {
     const records = [...usage.records()].filter(({ key }) => parseCounterKey(key).run === run)
-    const takerOf = () => (count: number) => void sums.set(run, (sums.get(run) ?? 0) + count)
-    const query = { ...always, hoursFromMs: never, minutesFromMs: never, nowMs: node.now().wallMs, takerOf }
-    for (const _ of countsOf({ records: () => records }, query));
+    const selectCell = () => (count: number) => void sums.set(run, (sums.get(run) ?? 0) + count)
+    const query = { ...always, hoursFromMs: never, minutesFromMs: never, nowMs: node.now().wallMs, selectCell }
+    for (const _ of scanCounts({ records: () => records }, query));
   }
   return sums
 }

@@ -1,5 +1,5 @@
 import { AlertItems } from './alert-items.ts'
-import { ifCalm } from './calm-states.ts'
+import { matchHealthyState } from './calm-states.ts'
 import type { JsonPath } from './json-scanner.ts'
 import type { Fields } from './senders.ts'
 import { calmAlerts, senderFields, senders } from './senders.ts'
@@ -57,8 +57,8 @@ export class AlertFacts {
     const fields = this.#fields
     const sender = senders.find((one) => one.hasSent(fields))
     const calm = sender
-      ? sender.calmOf(fields, { ofAlerts: this.#alerts.calm, isSample: this.#isSample })
-      : this.#search.calmOf(this.#title?.text ?? '')
+      ? sender.findHealthyState(fields, { ofAlerts: this.#alerts.calm, isSample: this.#isSample })
+      : this.#search.findHealthyState(this.#title?.text ?? '')
     return {
       calm: calm?.slice(0, titleCharactersMax),
       isTest: tests.has(calm),
@@ -69,7 +69,7 @@ export class AlertFacts {
 
   #takeOfAlert([, position, field, label]: JsonPath, value: string): void {
     const alert = this.#alerts.at(`${position}`)
-    if (field === 'status') alert.calm ??= ifCalm(value)
+    if (field === 'status') alert.calm ??= matchHealthyState(value)
     if (field === 'labels' && label === 'alertname' && calmAlerts.has(value)) alert.calm = value
   }
 }

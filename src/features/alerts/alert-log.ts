@@ -14,10 +14,10 @@ interface Decision {
 export function logAlerts(
   scope: App,
   logger: Pick<Logger, 'info' | 'warn'>,
-  keyOf: (request: FastifyRequest) => AlertKey | undefined,
+  authenticate: (request: FastifyRequest) => AlertKey | undefined,
 ): void {
-  function fieldsOf(request: FastifyRequest) {
-    const { id, name, alert, namespaces = ['default'], environments = ['default'] } = keyOf(request) ?? {}
+  function buildLogFields(request: FastifyRequest) {
+    const { id, name, alert, namespaces = ['default'], environments = ['default'] } = authenticate(request) ?? {}
     const { title } = (request.body ?? {}) as AlertMessage
     const place = alert && { flag: alert.flag, namespace: namespaces[0], environment: environments[0] }
     return { reqId: request.id, from: request.ip, key: id, keyName: name, ...place, action: alert?.action, title }
@@ -25,10 +25,10 @@ export function logAlerts(
   scope.addHook('preSerialization', async (request, reply, payload) => {
     if (reply.statusCode !== 200) return
     const { changed, because: reason } = payload as Decision
-    logger.info({ ...fieldsOf(request), reason }, changed ? 'alert changed a flag' : 'alert changed nothing')
+    logger.info({ ...buildLogFields(request), reason }, changed ? 'alert changed a flag' : 'alert changed nothing')
   })
   scope.addHook('onError', async (request, _reply, { message: reason }) => {
     // Anyone can send requests with an unknown URL.
-    logger[keyOf(request) ? 'warn' : 'info']({ ...fieldsOf(request), reason }, 'alert rejected')
+    logger[authenticate(request) ? 'warn' : 'info']({ ...buildLogFields(request), reason }, 'alert rejected')
   })
 }

@@ -20,7 +20,7 @@ export async function readAlert(body: AsyncIterable<Uint8Array> | Iterable<Uint8
   let scanner: JsonScanner | undefined
   for await (const chunk of body) {
     // UTF-16 has a zero or a mark among its first two bytes.
-    if (bytes === 0 && chunk[1] && isJson(String.fromCharCode(...chunk.subarray(0, 16)))) scanner = scannerOf(facts)
+    if (bytes === 0 && chunk[1] && isJson(String.fromCharCode(...chunk.subarray(0, 16)))) scanner = createScanner(facts)
     if (scanner) scanner.feed(decoder.decode(chunk, { stream: true }))
     else if (bytes < bodyBytesMax) beginning.push(chunk)
     bytes += chunk.length
@@ -35,11 +35,11 @@ function isJson(text: string): boolean {
 }
 
 function scan(text: string, facts: AlertFacts, isInner = false): void {
-  if (isJson(text)) scannerOf(facts, isInner).feed(text)
+  if (isJson(text)) createScanner(facts, isInner).feed(text)
   else for (const [name, value] of new URLSearchParams(text)) take(facts, isInner, [name], value)
 }
 
-function scannerOf(facts: AlertFacts, isInner = false): JsonScanner {
+function createScanner(facts: AlertFacts, isInner = false): JsonScanner {
   return new JsonScanner({ depthMax, charactersMax: bodyBytesMax }, (path, value) => take(facts, isInner, path, value))
 }
 

@@ -12,17 +12,17 @@ const calmEvents = [
 ]
 
 /** Returns the state if it reports no problem. */
-export function ifCalm(state = ''): string | undefined {
-  return calmStates.has(plainWord(state)) || calmEvents.some((event) => event.test(state)) ? state : undefined
+export function matchHealthyState(state = ''): string | undefined {
+  return calmStates.has(normalizeWord(state)) || calmEvents.some((event) => event.test(state)) ? state : undefined
 }
 
 /** Returns a name or a state in lower case, without separators. */
-export function plainWord(text: string): string {
+export function normalizeWord(text: string): string {
   return text.toLowerCase().replaceAll(/[^a-z]/g, '')
 }
 
 /** Datadog begins the title with the priority, the state and a mark: `[P1] [Recovered on {host:web-1}] [TEST] …`. */
-export function stateInTitle(title: string): string | undefined {
+export function parseTitleState(title: string): string | undefined {
   return /^(?:\[P\d\] ?)?\[([a-z -]{1,20})[\]{]/i.exec(title)?.[1]?.split(' on ')[0]
 }
 

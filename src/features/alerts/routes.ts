@@ -27,15 +27,15 @@ export function alertRoute(
   app: App,
   { catalog, callers, logger }: Pick<RouteServices, 'catalog' | 'callers' | 'logger'>,
 ): void {
-  const keyOf = ({ params }: FastifyRequest) =>
+  const authenticate = ({ params }: FastifyRequest) =>
     catalog.keys.authenticateAlert((params as { readonly secret: string }).secret, nodeTime.wallMs())
   app.register(async (scope) => {
     scope.removeAllContentTypeParsers()
     // Only the sender of a valid URL can make the node read a body without a limit.
     scope.addContentTypeParser('*', async (request: FastifyRequest, payload: IncomingMessage) =>
-      keyOf(request) ? readAlert(payload).catch(brokenOff) : undefined,
+      authenticate(request) ? readAlert(payload).catch(brokenOff) : undefined,
     )
-    logAlerts(scope, logger, keyOf)
+    logAlerts(scope, logger, authenticate)
     scope.route({
       method: 'POST',
       url: '/alerts/:secret',
@@ -54,7 +54,7 @@ export function alertRoute(
       schema: { params: z.object({ secret: z.string() }) },
       async handler(request, reply) {
         const nowMs = nodeTime.wallMs()
-        const key = keyOf(request)
+        const key = authenticate(request)
         if (!key) throw new FlagsError('NOT_FOUND', 'This URL for alerts is unknown, expired or revoked.')
         callers?.uses.noteUse(key.id, nowMs)
         const { calm, isTest, title, confirmUrl } = (request.body ?? {}) as AlertMessage

@@ -1,4 +1,4 @@
-import { ifCalm, isTestTitle, stateInTitle } from './calm-states.ts'
+import { isTestTitle, matchHealthyState, parseTitleState } from './calm-states.ts'
 
 /** The documented fields that determine a known sender's state. None contains data from the user's application. */
 export const senderFields = [
@@ -24,7 +24,7 @@ interface Sender {
   readonly name: string
   hasSent(fields: Fields): boolean
   /** Returns the state if the message reports no problem. */
-  calmOf(fields: Fields, lists: Lists): string | undefined
+  findHealthyState(fields: Fields, lists: Lists): string | undefined
 }
 
 /** The alerts that Grafana fires when a query fails or has no data, or when someone tests a contact point. */
@@ -36,10 +36,12 @@ export const senders: readonly Sender[] = [
   {
     name: 'Alertmanager and Grafana',
     hasSent: (fields) => 'status' in fields && ('alerts' in fields || 'commonLabels.alertname' in fields),
-    calmOf({ status, truncatedAlerts = '0', ...fields }, { ofAlerts }) {
+    findHealthyState({ status, truncatedAlerts = '0', ...fields }, { ofAlerts }) {
       // Only the labels of the group also describe the alerts that the message omits.
       const ofSent = truncatedAlerts === '0' ? [fields['commonLabels.alertname'], ofAlerts] : []
-      return [fields['groupLabels.alertname'], ...ofSent].find((name) => calmAlerts.has(name)) ?? ifCalm(status)
+      return (
+        [fields['groupLabels.alertname'], ...ofSent].find((name) => calmAlerts.has(name)) ?? matchHealthyState(status)
+      )
     },
   },
   {
@@ -47,7 +49,7 @@ export const senders: readonly Sender[] = [
     hasSent: ({ action = '', ...fields }) =>
       (action !== '' && 'installation.uuid' in fields) ||
       (problemActions.test(action) && Object.keys(fields).some((name) => name.startsWith('data.'))),
-    calmOf({ action = '', ...fields }, { isSample }) {
+    findHealthyState({ action = '', ...fields }, { isSample }) {
       if ('data.installation' in fields) return 'installation'
       if ('data.comment' in fields) return 'comment'
       if (isSample) return 'TEST'
@@ -57,31 +59,31 @@ export const senders: readonly Sender[] = [
   {
     name: 'Sentry, with its legacy webhooks',
     hasSent: (fields) => 'project_slug' in fields && fields.event === '',
-    calmOf: (_fields, { isSample }) => (isSample ? 'TEST' : undefined),
+    findHealthyState: (_fields, { isSample }) => (isSample ? 'TEST' : undefined),
   },
   {
     name: 'PagerDuty',
     hasSent: (fields) => 'event.event_type' in fields && 'event.resource_type' in fields,
-    calmOf: (fields) => ifCalm(fields['event.event_type']),
+    findHealthyState: (fields) => matchHealthyState(fields['event.event_type']),
   },
   {
     name: 'Amazon SNS',
     hasSent: ({ Type = '' }) => /^(?:Subscription|Unsubscribe)Confirmation$/.test(Type),
-    calmOf: ({ Type }) => Type,
+    findHealthyState: ({ Type }) => Type,
   },
   {
     name: 'CloudWatch',
     hasSent: (fields) => 'NewStateValue' in fields || /^CloudWatch Alarm /.test(fields['detail-type'] ?? ''),
-    calmOf: ({ 'detail-type': type, ...fields }) =>
+    findHealthyState: ({ 'detail-type': type, ...fields }) =>
       type === 'CloudWatch Alarm Configuration Change'
         ? type
-        : ifCalm(fields.NewStateValue ?? fields['detail.state.value']),
+        : matchHealthyState(fields.NewStateValue ?? fields['detail.state.value']),
   },
   {
     name: 'Datadog',
     hasSent: (fields) =>
       'alert_transition' in fields || ['org.id', 'last_updated', 'title'].every((name) => name in fields),
-    calmOf: ({ title = '', alert_transition: transition }) =>
-      isTestTitle(title) ? 'TEST' : ifCalm(transition ?? stateInTitle(title)),
+    findHealthyState: ({ title = '', alert_transition: transition }) =>
+      isTestTitle(title) ? 'TEST' : matchHealthyState(transition ?? parseTitleState(title)),
   },
 ]

@@ -1,6 +1,6 @@
 import type { Reported } from './alert-items.ts'
 import { AlertItems } from './alert-items.ts'
-import { ifCalm, isTestTitle, plainWord, stateInTitle } from './calm-states.ts'
+import { isTestTitle, matchHealthyState, normalizeWord, parseTitleState } from './calm-states.ts'
 import type { JsonPath } from './json-scanner.ts'
 
 /** Fields with the state of an alert, in lower case without separators. */
@@ -27,25 +27,25 @@ export class StateSearch {
     const name = String(path.at(-1))
     if (path.length === 1 && name === 'action' && calmActions.has(value)) this.#takeState(path, value, value)
     else if (name === 'value' && path.at(-2) === 'state') this.#takeState(path.slice(0, -1), value)
-    else if (stateNames.has(plainWord(name)) && /\D/.test(value) && value !== 'true' && value !== 'false')
+    else if (stateNames.has(normalizeWord(name)) && /\D/.test(value) && value !== 'true' && value !== 'false')
       this.#takeState(path, value)
   }
 
   /** Returns the state if the message reports no problem. */
-  calmOf(title: string): string | undefined {
+  findHealthyState(title: string): string | undefined {
     const { own, items } = this.#states
     if (isTestTitle(title)) return 'TEST'
-    return own.calm ?? items.calm ?? (own.isPlain ? undefined : ifCalm(stateInTitle(title)))
+    return own.calm ?? items.calm ?? (own.isPlain ? undefined : matchHealthyState(parseTitleState(title)))
   }
 
-  #takeState(path: JsonPath, value: string, calm = ifCalm(value)): void {
+  #takeState(path: JsonPath, value: string, calm = matchHealthyState(value)): void {
     if (path.length > this.#states.depth) return
     if (path.length < this.#states.depth) this.#states = { depth: path.length, own: {}, items: new AlertItems() }
     const { own, items } = this.#states
     const listAt = path.findLastIndex((place) => typeof place === 'number')
     const reported = listAt < 0 ? own : items.at(path.slice(0, listAt + 1).join())
     reported.calm ??= calm
-    const isKind = plainWord(String(path.at(-1))) === 'eventtype'
+    const isKind = normalizeWord(String(path.at(-1))) === 'eventtype'
     own.isPlain ||= isKind ? value.startsWith('incident.') : /^[a-z_-]{1,20}$/i.test(value)
   }
 }

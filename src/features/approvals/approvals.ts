@@ -14,7 +14,7 @@ export interface Approvals {
 }
 
 /** Reads protections and proposals, and adds the policy that changes to protected environments need approval. */
-export function createApprovals(catalog: Catalog, grants: Pick<Grants, 'rightsOf'>, now: () => Now): Approvals {
+export function createApprovals(catalog: Catalog, grants: Pick<Grants, 'resolveRights'>, now: () => Now): Approvals {
   const { ruleset, policies, registers } = catalog
   const protections = createProtections(catalog.table)
   const approvals = createWriteCheck(policies, protections)

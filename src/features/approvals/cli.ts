@@ -26,7 +26,7 @@ import { formatWriteWarnings } from '../../cli/output/warnings-of.ts'
 import { UsageError } from '../../config/option-parser.ts'
 import { sameJson } from '../../evaluation/model/values/same-json.ts'
 import type { ApiResponse } from '../../schemas/responses.ts'
-import { addsSteps, changedFlags } from './model/changed-flags.ts'
+import { addsSteps, listChangedFlags } from './model/changed-flags.ts'
 import { listEdits } from './model/list-edits.ts'
 import type { ProtectionList } from './schemas.ts'
 
@@ -189,9 +189,9 @@ function complete(change: Proposal['changes'][number]) {
 }
 
 /** Describes the schedules that a proposal adds, as `release` does. */
-function plansOf(proposal: Proposal): readonly string[] {
+function describePlans(proposal: Proposal): readonly string[] {
   const start = { label: 'after the approval', atMs: clusterNow() }
-  return changedFlags(proposal)
+  return listChangedFlags(proposal)
     .filter((change) => addsSteps(change, 0))
     .map(({ after, environment }) =>
       formatPlan(after.key, environment, describeSchedule(after, environment, start, formatUtcTime)),
@@ -209,7 +209,7 @@ function describeDormant({ changes }: Proposal): string {
 function describeProposal(proposal: Proposal, terminal: Terminal): string {
   const { url, state, author, reason, changes, warnings, opinions, required } = proposal
   const isByKey = author.id !== '' && !author.id.startsWith(personPrefix)
-  const countsOf = (kind: string) => {
+  const countChanges = (kind: string) => {
     const count = (change: string) => changes.filter((one) => one.kind === kind && one.change === change).length
     return { created: count('created'), updated: count('updated'), unchanged: 0, deleted: count('deleted') }
   }
@@ -220,11 +220,11 @@ function describeProposal(proposal: Proposal, terminal: Terminal): string {
   return [
     `${url}\n${state}, proposed by ${printable(author.name)}${reason === undefined ? '' : `: ${printable(reason)}`}\n`,
     formatImpact(proposal.impact),
-    ...plansOf(proposal),
+    ...describePlans(proposal),
     describeReport(
       {
-        flags: countsOf('flag'),
-        segments: countsOf('segment'),
+        flags: countChanges('flag'),
+        segments: countChanges('segment'),
         changes: listEdits(changes).map(complete),
         warnings,
       },

@@ -2,8 +2,8 @@ import type { Logger } from 'pino'
 import { yieldEvery } from '../../base/pauses/yield-every.ts'
 import type { Catalog, CatalogChange } from '../../catalog/ports.ts'
 import type { Protections } from './protections.ts'
-import { unapprovedChanges } from './unapproved-changes.ts'
-import { unseenMerges } from './unseen-merges.ts'
+import { findUnapprovedChanges } from './unapproved-changes.ts'
+import { findUnseenMerges } from './unseen-merges.ts'
 
 /**
  * Reports and counts unapproved results in protected environments: merges that nobody reviewed, and changes from nodes
@@ -16,7 +16,7 @@ export function watchMerges(
   nodeId: string,
 ): void {
   catalog.onChange((change) => {
-    for (const merge of unseenMerges(catalog.flags, protections, change)) {
+    for (const merge of findUnseenMerges(catalog.flags, protections, change)) {
       catalog.policies.counts.concurrent++
       logger.warn(merge, 'concurrent changes combined without approval')
     }
@@ -26,7 +26,7 @@ export function watchMerges(
   })
 
   async function reportUnapproved(change: CatalogChange): Promise<void> {
-    for (const place of await yieldEvery(unapprovedChanges({ ...catalog, nodeId }, change))) {
+    for (const place of await yieldEvery(findUnapprovedChanges({ ...catalog, nodeId }, change))) {
       catalog.policies.counts.concurrent++
       logger.warn(place, 'a separated node changed a protected or frozen environment')
     }

@@ -29,7 +29,7 @@ export interface ProposalStatus extends Proposal {
 }
 
 /** The result of a decision. */
-export interface Decided {
+export interface DecisionResult {
   readonly status: ProposalStatus
   /** The version of the changed flags and segments, if the proposal was applied. */
   readonly applied?: string | undefined
@@ -48,15 +48,15 @@ export interface Proposals {
   /** Returns the existing proposal if the author has already proposed the same. Throws LIMIT_EXCEEDED. */
   propose(changes: readonly ResourceChange[], options: WriteOptions): Promise<ProposalStatus>
   /** Stores an opinion. The last required approval applies the proposal. Throws FORBIDDEN and VERSION_MISMATCH. */
-  decide(id: string, opinion: NewOpinion, person: Person, options: WriteOptions): Promise<Decided>
+  decide(id: string, opinion: NewOpinion, person: Person, options: WriteOptions): Promise<DecisionResult>
   /**
    * Applies a proposal that has all approvals or requires none. `options.approval` replaces them. Throws FORBIDDEN and
    * VERSION_MISMATCH.
    */
-  apply(id: string, options: WriteOptions): Promise<Decided>
+  apply(id: string, options: WriteOptions): Promise<DecisionResult>
   withdraw(id: string, options: WriteOptions): Promise<void>
   /** Returns why a person may not approve or decline a proposal, or undefined if they may. */
-  rejectionOf(proposal: Proposal, person: Person): string | undefined
+  explainIneligible(proposal: Proposal, person: Person): string | undefined
   /** Returns the changes for approvers. See `ServedBefore`. */
   shownChanges(proposal: ProposalStatus): readonly ShownChange[]
   /** Returns what applying an open proposal would change now, or undefined if there is no such proposal. */

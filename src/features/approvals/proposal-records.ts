@@ -81,18 +81,18 @@ export class ProposalRecords {
   }
 
   /** Returns this proposal's reviews, excluding those of an earlier proposal with the same content. */
-  opinionsOf({ id, stamp }: Proposal): readonly Opinion[] {
+  listOpinions({ id, stamp }: Proposal): readonly Opinion[] {
     const all = [...(this.#opinions.get(id)?.values() ?? [])]
     return all.filter((opinion) => opinion.stamp > stamp).sort((a, b) => (a.stamp < b.stamp ? -1 : 1))
   }
 
-  idOf(data: ProposalData): string {
+  computeId(data: ProposalData): string {
     return this.#deps.sha256(JSON.stringify(data)).slice(0, 32)
   }
 
   register(data: ProposalData, from: string, nowMs: number): RegisterChange {
     const value = packEntry(nowMs, JSON.stringify({ schema: 1, from, data }), this.#deps.compression)
-    return { key: proposalRegisterKey(this.idOf(data)), value }
+    return { key: proposalRegisterKey(this.computeId(data)), value }
   }
 
   opinionRegister({ id }: Proposal, { by, ...data }: Omit<Opinion, 'stamp'>): RegisterChange {
@@ -158,19 +158,19 @@ export class ProposalRecords {
       const { from, data } = parseJson(text) as { from: string; data: ProposalData }
       // Before 0.6.0, proposals did not record their switch-offs, and all were exempt.
       const changes = data.changes.map((change) => ({ turnsOff: [defaultEnvironment], ...change }))
-      return this.idOf(data) === id ? { ...data, changes, id, from, stamp, size: text.length } : undefined
+      return this.computeId(data) === id ? { ...data, changes, id, from, stamp, size: text.length } : undefined
     } catch {
       return undefined
     }
   }
 }
 
-export function expiryMsOf(stamp: string): number {
+export function computeExpiryMs(stamp: string): number {
   return stampToWallMs(stamp) + proposalKeptMs
 }
 
 function isExpired(stamp: string, nowMs: number): boolean {
-  return nowMs >= expiryMsOf(stamp)
+  return nowMs >= computeExpiryMs(stamp)
 }
 
 /** Returns undefined for an unreadable register, which then counts for nothing. */

@@ -8,8 +8,8 @@ import { addWarning } from '../../http/add-warning.ts'
 import { invalid } from '../../http/openapi/operation.ts'
 import { ackFields, approvalFields, impact, key, reason } from '../../http/schemas.ts'
 import type { App } from '../../http/types.ts'
-import type { Decided, Person, ProposalStatus } from './ports.ts'
-import { type ProposalResponseDeps, personOf, proposalResponse, wholeProposalResponse } from './proposing.ts'
+import type { DecisionResult, Person, ProposalStatus } from './ports.ts'
+import { identifyPerson, type ProposalResponseDeps, proposalResponse, wholeProposalResponse } from './proposing.ts'
 import { proposalsResponse } from './schemas.ts'
 
 const listQuery = z.strictObject({ namespace: key.optional().describe('Default: all') })
@@ -63,7 +63,7 @@ export function proposalRoutes(app: App, deps: ProposalResponseDeps): void {
       },
     },
     schema: { params: idParams, querystring: z.looseObject({ impact }) },
-    handler: async (request) => responseOf(request, deps, { status: await visible(request, deps) }),
+    handler: async (request) => buildResponse(request, deps, { status: await visible(request, deps) }),
   })
 
   opinionRoutes(app, deps)
@@ -81,7 +81,11 @@ async function visible(
   throw new FlagsError('NOT_FOUND', `There is no open proposal "${id}" on which your role allows this action.`)
 }
 
-async function responseOf(request: FastifyRequest, deps: ProposalResponseDeps, { status, applied, warnings }: Decided) {
+async function buildResponse(
+  request: FastifyRequest,
+  deps: ProposalResponseDeps,
+  { status, applied, warnings }: DecisionResult,
+) {
   const shown = await wholeProposalResponse(request, deps, status, warnings)
   return applied === undefined ? shown : { ...shown, state: 'applied', applied }
 }
@@ -109,7 +113,7 @@ function opinionRoutes(app: App, deps: ProposalResponseDeps): void {
           const opinion = { agrees: verb === 'approve', comment: request.body?.comment }
           return deps.proposals.decide(id, opinion, person, options)
         })
-        return responseOf(request, deps, decided)
+        return buildResponse(request, deps, decided)
       },
     })
   }
@@ -138,7 +142,7 @@ function endingRoutes(app: App, deps: ProposalResponseDeps): void {
       const { state, required } = decided.status
       if (state === 'open' && required === 0)
         addWarning(reply, 'the proposal has no approvals, and no longer affects a protected environment')
-      return responseOf(request, deps, decided)
+      return buildResponse(request, deps, decided)
     },
   })
 
@@ -171,7 +175,7 @@ function endingRoutes(app: App, deps: ProposalResponseDeps): void {
 
 /** Throws FORBIDDEN for API keys and CI jobs. Several of them can belong to one person. */
 function requirePerson(request: FastifyRequest): Person {
-  const person = personOf(request)
+  const person = identifyPerson(request)
   if (person) return person
   throw new FlagsError('FORBIDDEN', 'API keys and CI jobs cannot review proposals. Sign in to approve or decline.')
 }

@@ -7,24 +7,24 @@ import { permissionsWithRole } from '../../http/access/select-grants.ts'
 import { takeBodyWarnings } from '../../http/server/json-body.ts'
 import type { RouteServices } from '../../http/services.ts'
 import type { App } from '../../http/types.ts'
-import { sessionOf } from '../sign-in/authenticator.ts'
+import { findSession } from '../sign-in/authenticator.ts'
 import type { Approvals } from './approvals.ts'
 import type { Person, ProposalStatus, ShownChange } from './ports.ts'
-import { expiryMsOf } from './proposal-records.ts'
+import { computeExpiryMs } from './proposal-records.ts'
 import { ApprovalRequired } from './write-check.ts'
 
 export type ProposalResponseDeps = Pick<RouteServices, 'catalog' | 'node' | 'settings' | 'warningCollector'> & Approvals
 
 /** Returns the caller as a person, or undefined for API keys, CI jobs and readers, which cannot approve. */
-export function personOf({ caller }: FastifyRequest): Person | undefined {
-  const session = sessionOf(caller)
+export function identifyPerson({ caller }: FastifyRequest): Person | undefined {
+  const session = findSession(caller)
   const permissions = caller && permissionsWithRole(caller, 'write')
   if (!session || session.issuer !== undefined || !permissions) return undefined
   return { id: session.id, name: session.name, claims: session.claims, permissions }
 }
 
 /** Returns the URL of the page that shows a proposal. */
-function pageOf({ settings, node }: ProposalResponseDeps, { id }: Pick<ProposalStatus, 'id'>): string {
+function buildProposalUrl({ settings, node }: ProposalResponseDeps, { id }: Pick<ProposalStatus, 'id'>): string {
   return `${(settings.signIn?.url ?? node.url).replace(/\/$/, '')}/ui/proposals/${id}`
 }
 
@@ -37,7 +37,7 @@ export function proposalResponse(
 ): object {
   const { permissions } = request
   const { id, state, author, reason, required, stamp } = status
-  const person = personOf(request)
+  const person = identifyPerson(request)
   const seen = (definition: object | null) => (definition ? permissions.flag(definition) : undefined)
   // Complete, because people approve what they see.
   const { proposals } = deps
@@ -54,13 +54,13 @@ export function proposalResponse(
   })
   return {
     id,
-    url: pageOf(deps, status),
+    url: buildProposalUrl(deps, status),
     state,
     author,
     reason,
     required,
     createdAt: new Date(stampToWallMs(stamp)).toISOString(),
-    expiresAt: new Date(expiryMsOf(stamp)).toISOString(),
+    expiresAt: new Date(computeExpiryMs(stamp)).toISOString(),
     environments: status.environments.map(({ namespace, environment, approvals }) => {
       return { namespace, environment, approvals }
     }),
@@ -68,7 +68,7 @@ export function proposalResponse(
       return { by, agrees, comment, counts, at: new Date(stampToWallMs(stamp)).toISOString() }
     }),
     changes,
-    mayDecide: person !== undefined && proposals.rejectionOf(status, person) === undefined,
+    mayDecide: person !== undefined && proposals.explainIneligible(status, person) === undefined,
   }
 }
 
@@ -96,6 +96,6 @@ export function proposeWrites(app: App, deps: ProposalResponseDeps): void {
     // The handler of the outer scope answers all other errors.
     if (!status) throw error
     const response = await wholeProposalResponse(request, deps, status)
-    return reply.code(202).header('location', pageOf(deps, status)).send(response)
+    return reply.code(202).header('location', buildProposalUrl(deps, status)).send(response)
   })
 }

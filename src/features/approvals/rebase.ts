@@ -9,7 +9,7 @@ import { sameJson } from '../../evaluation/model/values/same-json.ts'
  * other settings. Returns `outdated` if the same settings changed, or if the effect on a protected environment is not
  * the reviewed one: either exactly the same change, or none at all.
  */
-export function rebased(
+export function rebaseChange(
   { kind, before, after }: ResourceChange,
   held: object | undefined,
   protectedEnvironments: readonly string[],

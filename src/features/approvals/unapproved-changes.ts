@@ -48,23 +48,28 @@ const searchedEntriesMax = 10
  * The node did not know about the restriction, or that the environment uses the segment. Rejecting such a change
  * afterward would make nodes diverge. Yields after each flag, because reading thousands of definitions takes seconds.
  */
-export function* unapprovedChanges(
+export function* findUnapprovedChanges(
   deps: UnapprovedChangesDeps,
   { namespaces }: Pick<AppliedChange, 'namespaces'>,
 ): Steps<readonly UnapprovedChange[]> {
   const found: UnapprovedChange[] = []
   for (const [namespace, { flags, segments }] of namespaces) {
-    const rules = rulesOf(deps, namespace)
+    const rules = listRules(deps, namespace)
     if (rules.length === 0) continue
     for (const [key, version] of flags) {
       yield
-      for (const [environment] of yield* unapprovedIn(deps, { kind: 'flag', namespace, key }, version, rules))
+      for (const [environment] of yield* findUnapprovedWrites(deps, { kind: 'flag', namespace, key }, version, rules))
         found.push({ namespace, key, environment })
     }
     const changed = new Map<string, Map<string, Unapproved>>()
     for (const [key, version] of segments) {
       yield
-      for (const [environment, write] of yield* unapprovedIn(deps, { kind: 'segment', namespace, key }, version, rules))
+      for (const [environment, write] of yield* findUnapprovedWrites(
+        deps,
+        { kind: 'segment', namespace, key },
+        version,
+        rules,
+      ))
         changed.set(environment, (changed.get(environment) ?? new Map<string, Unapproved>()).set(key, write))
     }
     for (const [environment, writes] of changed)
@@ -73,14 +78,14 @@ export function* unapprovedChanges(
   return found
 }
 
-function rulesOf({ policies }: UnapprovedChangesDeps, namespace: string): readonly Rule[] {
+function listRules({ policies }: UnapprovedChangesDeps, namespace: string): readonly Rule[] {
   return policies.restrictions(namespace).map(({ environment, createdAt, from = createdAt }) => {
     return { environment, sinceMs: Math.max(Date.parse(from), Date.parse(createdAt)) }
   })
 }
 
 /** Returns the newest unapproved write of a separated node by environment. Reads one log entry for connected nodes. */
-function* unapprovedIn(
+function* findUnapprovedWrites(
   { log, nodeId }: UnapprovedChangesDeps,
   { kind, namespace, key }: Resource,
   version: string | null,

@@ -21,7 +21,7 @@ export interface UnseenMerge {
  * Finds the flags whose settings in a protected environment no author or approver has seen as a whole, because
  * partitioned nodes changed different parts. Rejecting such a merge would make nodes diverge.
  */
-export function unseenMerges(
+export function findUnseenMerges(
   stored: Catalog['flags'],
   protections: Protections,
   { namespaces }: Pick<AppliedChange, 'namespaces'>,

@@ -18,7 +18,7 @@ export class ApprovalRequired extends FlagsError {
     const places = needed.map(({ namespace, environment }) =>
       namespace === 'default' ? environment : `${environment} (namespace ${namespace})`,
     )
-    const people = approvalsRequired(needed, options.actor)
+    const people = countRequiredApprovals(needed, options.actor)
     const who = people === 1 ? 'another person' : `${people} other people`
     const message = `The change affects ${[...new Set(places)].join(', ')} and requires the approval of ${who}. Nothing was stored.`
     super('APPROVAL_REQUIRED', message, { apiAdvice: 'Repeat the request with ?propose=true to propose it.' })
@@ -31,7 +31,7 @@ export class ApprovalRequired extends FlagsError {
  * Returns how many people must approve a change. Changes from API keys and CI jobs need one more, because the person
  * behind them could approve their own change.
  */
-export function approvalsRequired(needed: readonly Protection[], author: Pick<Actor, 'id'>): number {
+export function countRequiredApprovals(needed: readonly Protection[], author: Pick<Actor, 'id'>): number {
   const people = Math.max(0, ...needed.map(({ approvals }) => approvals))
   return people === 0 || author.id.startsWith(personPrefix) ? people : people + 1
 }
@@ -53,7 +53,8 @@ export function createWriteCheck(policies: WritePolicies, protections: Pick<Prot
     restrictions: (namespace) => protections.of(namespace),
     admit(needed, changes, { approval, ...options }) {
       // An environment can become protected, or a segment come into use, after the approvals were counted.
-      if (approval && !('by' in approval && approval.by.length < approvalsRequired(needed, options.actor))) return true
+      if (approval && !('by' in approval && approval.by.length < countRequiredApprovals(needed, options.actor)))
+        return true
       throw new ApprovalRequired(changes, options, needed)
     },
     reject({ environment }) {

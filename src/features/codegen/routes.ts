@@ -39,12 +39,12 @@ function manifestFlag(flag: Flag, environment: string): ManifestFlag | string {
   const { offVariation = '' } = getEffectiveSettings(flag, environment).targeting
   const defaultValue = Object.hasOwn(variations, offVariation) ? variations[offVariation] : undefined
   if (defaultValue === undefined) return 'it has no off variation, whose value would be the default'
-  const type = typeOf(flag)
+  const type = inferManifestType(flag)
   return type === undefined ? 'its variations have different types' : { key, name, type, description, defaultValue }
 }
 
 /** Uses the values, because the declared type of a flag can differ from them. */
-function typeOf({ variations }: Flag): ManifestFlag['type'] | undefined {
+function inferManifestType({ variations }: Flag): ManifestFlag['type'] | undefined {
   const values = Object.values(variations)
   const type = findCommonType(values)
   if (type === 'number') return values.every(Number.isSafeInteger) ? 'integer' : 'float'

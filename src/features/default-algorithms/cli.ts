@@ -18,7 +18,7 @@ export function addDefaultAlgorithmCommand(program: Command, start: Start): void
     start(async ({ api, print, namespace }, algorithm: string | undefined, { reason }: { reason?: string }) => {
       if (algorithm === undefined) {
         const response = await api.request({ method: 'GET', path: '/default-algorithms', query: { namespace } })
-        return print(response, () => tableOf(response as AlgorithmList))
+        return print(response, () => formatAlgorithms(response as AlgorithmList))
       }
       const path = buildApiPath('default-algorithms', namespace ?? 'default')
       const setting = await api.request({ method: 'PUT', path, query: { reason }, body: JSON.stringify({ algorithm }) })
@@ -27,7 +27,7 @@ export function addDefaultAlgorithmCommand(program: Command, start: Start): void
   )
 }
 
-function tableOf({ algorithms }: AlgorithmList): string {
+function formatAlgorithms({ algorithms }: AlgorithmList): string {
   if (algorithms.length === 0) return 'New percentages use the algorithm flags.\n'
   return formatTable([
     ['NAMESPACE', 'ALGORITHM', 'BY'],

@@ -4,7 +4,7 @@ import { yieldEvery } from '../../base/pauses/yield-every.ts'
 import type { Catalog } from '../../catalog/ports.ts'
 import type { Flag } from '../../evaluation/model/model.ts'
 import type { Usage } from '../usage/model/usage.ts'
-import { type Compared, ComparisonsInForce } from './model/comparisons-in-force.ts'
+import { ActiveComparisons, type ComparedRollout } from './model/comparisons-in-force.ts'
 import { findMissingData, findServices, type MissingData } from './model/missing-data.ts'
 import type { OutcomeTracker } from './model/outcome-tracker.ts'
 
@@ -14,8 +14,8 @@ const validMs = 10_000
 /** Finds experiments, guards and bandits that lack data. */
 export interface ComparisonData {
   missing(): Promise<readonly MissingData[]>
-  missingOf(flag: Flag, environment: string): Promise<readonly MissingData[]>
-  findServices(compared: readonly Compared[]): Promise<ReadonlyMap<string, readonly string[]>>
+  findMissing(flag: Flag, environment: string): Promise<readonly MissingData[]>
+  findServices(compared: readonly ComparedRollout[]): Promise<ReadonlyMap<string, readonly string[]>>
 }
 
 export interface ComparisonDataDeps {
@@ -26,7 +26,7 @@ export interface ComparisonDataDeps {
 
 export function createComparisonData(deps: ComparisonDataDeps): ComparisonData {
   const { ruleset, root } = deps.catalog
-  const inForce = new ComparisonsInForce(ruleset, (text) => hash('sha256', text))
+  const inForce = new ActiveComparisons(ruleset, (text) => hash('sha256', text))
   let found: Promise<readonly MissingData[]> = Promise.resolve([])
   let foundMs = Number.NEGATIVE_INFINITY
 
@@ -49,7 +49,7 @@ export function createComparisonData(deps: ComparisonDataDeps): ComparisonData {
       // A guard can have stopped a flag since then.
       return (await found).filter((one) => isOn(one, one.environment))
     },
-    missingOf: (flag, environment) => find([{ flag, environment }]),
+    findMissing: (flag, environment) => find([{ flag, environment }]),
     findServices: (compared) => yieldEvery(findServices(compared, deps.usage, nodeTime.now())),
   }
 }
@@ -57,7 +57,7 @@ export function createComparisonData(deps: ComparisonDataDeps): ComparisonData {
 const names = { experiment: 'experiment', guards: 'guard', bandit: 'bandit', step: 'release' }
 
 /** Returns one sentence for the hints of a node. */
-export function hintOf({ namespace, environment, key, kind, message }: MissingData): string {
+export function describeMissingData({ namespace, environment, key, kind, message }: MissingData): string {
   const scope = [namespace, environment].filter((name) => name !== 'default').join(', ')
   return `the ${names[kind]} of "${key}"${scope && ` (${scope})`} lacks data: ${message}`
 }

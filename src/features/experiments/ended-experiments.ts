@@ -7,7 +7,7 @@ import type { Flag } from '../../evaluation/model/model.ts'
 import { secrets } from '../../node/crypto.ts'
 import type { NodeServices } from '../../node/feature.ts'
 import { continuesRun, type FinalReport, type FinalResult, FinalResults, hasComparison } from './final-results.ts'
-import { experimentIn } from './model/comparison.ts'
+import { findExperimentComparison } from './model/comparison.ts'
 import type { ExperimentReport } from './model/experiment-report.ts'
 import { hasSplit } from './model/plan-start.ts'
 import type { KeptOutcomes } from './outcomes.ts'
@@ -149,5 +149,5 @@ export class EndedExperiments {
 }
 
 function identifyExperiment(flag: Flag | undefined, environment: string): string | undefined {
-  return flag && experimentIn(flag, environment, secrets.sha256)?.id
+  return flag && findExperimentComparison(flag, environment, secrets.sha256)?.id
 }

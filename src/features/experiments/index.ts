@@ -4,7 +4,7 @@ import { RecentBatches } from '../../http/evaluation/repeated-reports.ts'
 import type { Feature, NodeServices } from '../../node/feature.ts'
 import type { Usage } from '../usage/model/usage.ts'
 import type { ComparisonData } from './comparison-data.ts'
-import { createComparisonData, hintOf } from './comparison-data.ts'
+import { createComparisonData, describeMissingData } from './comparison-data.ts'
 import { EndedExperiments } from './ended-experiments.ts'
 import { limitWarning } from './limit-warning.ts'
 import { addMissingDataMetric } from './metrics.ts'
@@ -39,7 +39,7 @@ export function experiments(node: NodeServices, usage: Usage): Experiments {
     browserRoutes: { '/track': (app, services) => trackRoute(app, services, batches) },
     routes: (app, services) => experimentRoute(app, { ...services, comparisons }, ended),
     warnings: (...change) => warnings.flatMap((warn) => warn(...change)),
-    hints: async (isInView) => (await comparisons.missing()).filter(isInView).map(hintOf),
+    hints: async (isInView) => (await comparisons.missing()).filter(isInView).map(describeMissingData),
     metrics: (registry) => addMissingDataMetric(registry, comparisons),
     counters: { outcomes: outcomes.samples.counters },
     start() {

@@ -23,7 +23,7 @@ export function originBeforeRenames(ruleset: Pick<Ruleset, 'lastWrites'>, log: L
   const renames = new WeakMap<Flag, readonly Rename[]>()
   return (flag, environment) => {
     let origin = storedOrigin(ruleset)(flag, environment)
-    for (const { stamp, parts, ...former } of renames.getOrInsertComputed(flag, () => renamesOf(flag, log))) {
+    for (const { stamp, parts, ...former } of renames.getOrInsertComputed(flag, () => listRenames(flag, log))) {
       const before = (part: keyof Omit<LastWrites, keyof Lineage>, written = origin[part]) =>
         written === stamp
           ? (parts[settingsPart(part, environment)] ?? parts[settingsPart(part, defaultEnvironment)])
@@ -46,7 +46,7 @@ interface Rename extends Pick<Flag, 'key' | 'createdAt'> {
 }
 
 /** Returns the renames that led to a key, the newest first. */
-function renamesOf(
+function listRenames(
   { namespace, key, createdAt }: Pick<Flag, 'namespace' | 'key' | 'createdAt'>,
   log: Log,
 ): readonly Rename[] {
@@ -59,5 +59,5 @@ function renamesOf(
   const { life } = find(formerKey, ({ version }) => version === birth.version) ?? {}
   if (!life?.parts || !life.birth || stampToWallMs(life.birth) >= Date.parse(createdAt)) return []
   const former = { key: formerKey, createdAt: formatInstant(stampToWallMs(life.birth)) }
-  return [{ ...former, stamp: birth.version, parts: life.parts }, ...renamesOf({ ...former, namespace }, log)]
+  return [{ ...former, stamp: birth.version, parts: life.parts }, ...listRenames({ ...former, namespace }, log)]
 }

@@ -1,7 +1,7 @@
 import { secrets } from '../../node/crypto.ts'
 import type { NodeServices } from '../../node/feature.ts'
 import { ArrivedEvents } from './model/arrived-events.ts'
-import { ComparisonsInForce, type InForce } from './model/comparisons-in-force.ts'
+import { ActiveComparisons, type InForce } from './model/comparisons-in-force.ts'
 import { LeftOutSubjects } from './model/left-out-subjects.ts'
 import { OutcomeTracker } from './model/outcome-tracker.ts'
 import { Samples } from './model/samples.ts'
@@ -28,12 +28,12 @@ export function keepOutcomes({ catalog, counting, counters, now }: OutcomeDeps):
   const { ruleset } = catalog
   const { sha256 } = secrets
   const samples = new Samples({ run: counting.newRun(), read: (key) => counters.get(key)?.value })
-  const originOf = originBeforeRenames(ruleset, catalog.log)
-  const comparisons = new ComparisonsInForce(ruleset, sha256, originOf)
+  const findOrigin = originBeforeRenames(ruleset, catalog.log)
+  const comparisons = new ActiveComparisons(ruleset, sha256, findOrigin)
   const inForce = () => comparisons.at(catalog.root(), now().wallMs)
   const arrived = new ArrivedEvents(counting.newRun())
   const leftOut = new LeftOutSubjects(counting.newRun())
-  const tracker = new OutcomeTracker(ruleset, samples, sha256, { arrived, leftOut, originOf })
+  const tracker = new OutcomeTracker(ruleset, samples, sha256, { arrived, leftOut, findOrigin })
   for (const source of [samples, arrived, leftOut]) {
     counting.add(source)
     counting.listen(({ key, value }) => source.take(key, value))

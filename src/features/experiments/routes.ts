@@ -46,7 +46,7 @@ export function experimentRoute(
       if (!flag) throw flagNotFound(key)
       if (!report)
         throw new FlagsError('NOT_FOUND', `The flag "${key}" has no experiment. Add one with PATCH {"experiment": …}.`)
-      const missing = await comparisons.missingOf(flag, measured)
+      const missing = await comparisons.findMissing(flag, measured)
       const own = missing.filter(({ kind }) => kind === 'experiment')
       return { ...report, ...history, warnings: own.map(({ message }) => message) }
     },

@@ -101,14 +101,14 @@ class FlagdDefinitions {
 
   /** Returns the definitions, or undefined if the provider has the version `known`. Throws SyncError. */
   async read(call: Call, known = ''): Promise<Definitions | undefined> {
-    const selector = selectorOf(call)
+    const selector = extractSelector(call)
     const [namespace, environment] = selector.split('|')
     const scope = { ...(namespace && { namespace }), ...(environment && { environment }) }
-    const headers = headersOf(call)
+    const headers = readHeaders(call)
     const response = await this.#app.inject({
       url: `/export?${new URLSearchParams({ format: 'flagd', ...scope })}`,
       headers: { ...headers, 'if-none-match': known },
-      remoteAddress: addressOf(call),
+      remoteAddress: readPeerAddress(call),
     })
     if (response.statusCode === 304) return undefined
     const { rawPayload: json } = response
@@ -151,20 +151,20 @@ class FlagdDefinitions {
       fail(new SyncError(exhausted, 'This node serves the maximum number of streams.'))
       return
     }
-    const selector = selectorOf(call)
+    const selector = extractSelector(call)
     const [namespace = '', environment = ''] = selector.split('|')
-    const key = this.#keys.authenticate(secretOf({ headers: headersOf(call) }) ?? '', nodeTime.wallMs())
+    const key = this.#keys.authenticate(secretOf({ headers: readHeaders(call) }) ?? '', nodeTime.wallMs())
     const scope = {
       namespace: namespace || impliedName(key?.namespaces),
       environment: environment || impliedName(key?.environments),
     }
-    const forget = this.#app.clients.addProvider({ address: addressOf(call), ...scope })
+    const forget = this.#app.clients.addProvider({ address: readPeerAddress(call), ...scope })
     // The feed outlives the stream that has created it.
     const peer = call.getPeer()
     const { metadata, request } = call
     const read = (known: string) => this.read({ getPeer: () => peer, metadata, request }, known)
     const write = (bytes: Buffer, onSent: () => void) => void call.write(bytes, onSent)
-    const leave = this.feeds.add(JSON.stringify([readSelector(call), headersOf(call)]), read, { write, fail })
+    const leave = this.feeds.add(JSON.stringify([readSelector(call), readHeaders(call)]), read, { write, fail })
     const ends = ['close', 'cancelled', 'error']
     const end = () => {
       for (const event of ends) call.off(event, end)
@@ -192,7 +192,7 @@ function encodeDefinitions(json: Buffer): Buffer {
 }
 
 /** Returns the metadata that determines the response. */
-function headersOf(call: Call): Readonly<Record<string, string>> {
+function readHeaders(call: Call): Readonly<Record<string, string>> {
   const all = ['authorization', 'user-agent', 'x-api-key'].map((name) => [
     name,
     String(call.metadata.get(name)[0] ?? ''),
@@ -201,7 +201,7 @@ function headersOf(call: Call): Readonly<Record<string, string>> {
 }
 
 /** Returns `NAMESPACE|ENVIRONMENT`, or '' for the default. */
-function selectorOf(call: Call): string {
+function extractSelector(call: Call): string {
   return findSelectorKey(call) === undefined ? readSelector(call) : ''
 }
 
@@ -214,7 +214,7 @@ function readSelector({ metadata, request }: Call): string {
   return (String(metadata.get('flagd-selector')[0] ?? '') || request.selector).replace(/^flagSetId=/, '')
 }
 
-function addressOf(call: Pick<Stream, 'getPeer'>): string {
+function readPeerAddress(call: Pick<Stream, 'getPeer'>): string {
   const peer = call.getPeer()
   return peer.slice(0, peer.lastIndexOf(':'))
 }

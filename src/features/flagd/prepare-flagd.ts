@@ -49,7 +49,7 @@ export function prepareFlagd(app: Pick<App, 'inject'>, { catalog, adminKey }: Pr
   /** Returns false if the node is not ready. Ends early after the end, because the API is closed then. */
   async function translateAll(): Promise<boolean> {
     const key = adminKey === undefined ? {} : { 'x-api-key': adminKey }
-    for (const scope of scopesOf(catalog.ruleset)) {
+    for (const scope of listScopes(catalog.ruleset)) {
       for (const userAgent of userAgents) {
         if (isStopped) return true
         const url = `/export?${new URLSearchParams({ format: 'flagd', ...scope })}`
@@ -76,15 +76,15 @@ export function prepareFlagd(app: Pick<App, 'inject'>, { catalog, adminKey }: Pr
 }
 
 /** Returns the scopes to prepare, production first. They take at most half of the cache, because they can be unused. */
-function scopesOf(ruleset: PrepareDeps['catalog']['ruleset']) {
+function listScopes(ruleset: PrepareDeps['catalog']['ruleset']) {
   const all = ruleset.namespaces().flatMap((namespace) => {
     const own = ruleset.others(namespace).environments.keys()
     return [...new Set(['default', ...own])].map((environment) => ({ namespace, environment }))
   })
-  const rankOf = (environment: string) => (isProduction(environment) ? 0 : environment === 'default' ? 1 : 2)
+  const rankEnvironment = (environment: string) => (isProduction(environment) ? 0 : environment === 'default' ? 1 : 2)
   let flagsLeft = computeLimits(memoryBytes()).translatedFlags / 2
   return all
-    .sort((a, b) => rankOf(a.environment) - rankOf(b.environment))
+    .sort((a, b) => rankEnvironment(a.environment) - rankEnvironment(b.environment))
     .slice(0, scopesMax)
     .filter(({ namespace }, index) => {
       flagsLeft -= ruleset.flags(namespace).length

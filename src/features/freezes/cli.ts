@@ -33,7 +33,7 @@ export function addFreezeCommand(program: Command, start: Start): void {
         const response = await api.request({ method: 'GET', path: '/freezes', query: { namespace } })
         const { freezes } = response as { freezes: readonly Freeze[] }
         const searched = freezes.length === 0 ? await describeSearch({ api, namespace }, { covers: 'namespaces' }) : ''
-        return print(response, () => tableOf(freezes) + searched)
+        return print(response, () => formatFreezes(freezes) + searched)
       }
       const target = { path: buildApiPath('freezes', environment), query: { namespace, reason } }
       if (remove) {
@@ -51,7 +51,7 @@ export function addFreezeCommand(program: Command, start: Start): void {
   )
 }
 
-function tableOf(freezes: readonly Freeze[]): string {
+function formatFreezes(freezes: readonly Freeze[]): string {
   if (freezes.length === 0) return 'No environment is frozen.\n'
   return formatTable([
     ['NAMESPACE', 'ENVIRONMENT', 'FROM', 'UNTIL', 'BY'],

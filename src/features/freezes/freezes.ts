@@ -38,8 +38,8 @@ export function createFreezes(catalog: Pick<Catalog, 'policies' | 'table'>, wall
 
   const policy: EnvironmentPolicy<Freeze> = {
     restrictions: inForce,
-    admit: ([first], _changes, options) => (exceptionOf(options) ?? rejectFrozen(first as Freeze)) === 'emergency',
-    warnings: (affected, options) => (exceptionOf(options) ? [] : affected.map(frozenWarning)),
+    admit: ([first], _changes, options) => (findExemption(options) ?? rejectFrozen(first as Freeze)) === 'emergency',
+    warnings: (affected, options) => (findExemption(options) ? [] : affected.map(frozenWarning)),
     reject: rejectFrozen,
   }
   catalog.policies.add(policy)
@@ -56,7 +56,7 @@ function readFreeze(id: string, { data }: { readonly data?: Partial<Period> }, w
 }
 
 /** Guards and bandits continue, but release steps wait. Administrators can override a freeze. */
-function exceptionOf({ approval, kind }: WriteOptions) {
+function findExemption({ approval, kind }: WriteOptions) {
   if (kind === 'step') return undefined
   return approval && 'because' in approval && approval.because !== 'reviewed' ? approval.because : undefined
 }

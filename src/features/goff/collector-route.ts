@@ -81,7 +81,7 @@ export function collectorRoute(app: App, deps: CollectorDeps): void {
             })
           return
         }
-        const outcome = outcomeOf(event, scope)
+        const outcome = toOutcome(event, scope)
         if (!outcome) return
         track(outcome)
         const { value, context } = outcome
@@ -90,8 +90,8 @@ export function collectorRoute(app: App, deps: CollectorDeps): void {
       await yieldEvery(outcomes.track(batch, nodeTime.wallMs()))
       await forEachYielding([...counts], ([key, times]) => {
         const total = times.values().reduce((sum, count) => sum + count, 0)
-        const timesOf = (variations: object) => summed(times, variations)
-        countReported(deps, scope, { key, total, timesOf }, clientLabel(request))
+        const countByVariation = (variations: object) => summed(times, variations)
+        countReported(deps, scope, { key, total, countByVariation }, clientLabel(request))
       })
       // The providers treat 202 as an error.
       return reply.code(200).send({ ingestedContentCount: sent.length })
@@ -109,7 +109,7 @@ function summed(times: ReadonlyMap<string, number>, variations: object): Map<str
   return known
 }
 
-function outcomeOf(event: unknown, scope: Scope): TrackedOutcome | undefined {
+function toOutcome(event: unknown, scope: Scope): TrackedOutcome | undefined {
   const { success, data } = tracked.safeParse(event)
   if (!success) return undefined
   const { key, userKey, evaluationContext, trackingEventDetails } = data

@@ -27,7 +27,7 @@ export function addKeyPatternCommand(program: Command, start: Start): void {
       }
       if (pattern === undefined) {
         const response = await api.request({ method: 'GET', path: '/key-patterns', query: { namespace } })
-        return print(response, () => tableOf(response as PatternList))
+        return print(response, () => formatPatterns(response as PatternList))
       }
       const made = await api.request({ method: 'PUT', ...target, body: JSON.stringify({ pattern }) })
       await print(
@@ -38,7 +38,7 @@ export function addKeyPatternCommand(program: Command, start: Start): void {
   )
 }
 
-function tableOf({ patterns }: PatternList): string {
+function formatPatterns({ patterns }: PatternList): string {
   if (patterns.length === 0) return 'New flags and segments can have any key.\n'
   return formatTable([
     ['NAMESPACE', 'PATTERN', 'BY'],

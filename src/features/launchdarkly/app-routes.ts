@@ -10,7 +10,7 @@ import { createAppRoute } from '../../http/compat/app-routes.ts'
 import { vendorQuery } from '../../http/compat/scope-query.ts'
 import type { ClientRequest, ClientRoute } from '../../http/evaluation/client-route.ts'
 import { checkContext } from '../../http/evaluation/context.ts'
-import { contextOf } from './contexts.ts'
+import { convertContext } from './contexts.ts'
 import { type EvaluatedDeps, evaluatedDocument } from './evaluated-flags.ts'
 import { sdkConfig } from './sdk-config.ts'
 
@@ -50,23 +50,26 @@ export const launchDarklyAppRoutes: readonly ClientRoute[] = stems.flatMap((stem
       method,
       url: stem + end,
       corsMethods,
-      contextOf: contextIn,
-      formatOf: (ruleset, request) => evaluatedDocument(askedBy(ruleset, request)),
+      readContext,
+      selectFormat: (ruleset, request) => evaluatedDocument(readEvaluatedDeps(ruleset, request)),
     }),
   ),
 )
 
-export function askedBy(ruleset: Ruleset, { scope, query }: Pick<ClientRequest, 'scope' | 'query'>): EvaluatedDeps {
+export function readEvaluatedDeps(
+  ruleset: Ruleset,
+  { scope, query }: Pick<ClientRequest, 'scope' | 'query'>,
+): EvaluatedDeps {
   const { withReasons } = query as z.infer<typeof querystring>
   return { ruleset, scope, withReasons: withReasons === 'true' }
 }
 
 /** Reads the context from base64url in the URL, or from the body. */
-export function contextIn({ params, body }: Pick<FastifyRequest, 'params' | 'body'>): EvaluationContext {
+export function readContext({ params, body }: Pick<FastifyRequest, 'params' | 'body'>): EvaluationContext {
   const { '*': encoded } = params as { readonly '*'?: string }
   const sent = encoded === undefined ? body : decoded(encoded)
   if (!isObject(sent)) throw new FlagsError('MALFORMED', 'The context must be a JSON object, in URLs as base64url.')
-  return checkContext(contextOf(sent))
+  return checkContext(convertContext(sent))
 }
 
 function decoded(text: string): unknown {

@@ -113,7 +113,7 @@ class LaunchDarklyApi {
     const read = new Set<string>()
     for (let next: string | undefined = path; next !== undefined && !read.has(next); ) {
       read.add(next)
-      const page = await this.#read(this.#url + next, this.#token, (status) => adviceFor(status))
+      const page = await this.#read(this.#url + next, this.#token, (status) => suggestFix(status))
       if (!Array.isArray(page.items))
         throw new CommandError(`${this.#url}${next} contains no list. Nothing was imported.`)
       items.push(...(page.items as Item[]))
@@ -152,7 +152,7 @@ class LaunchDarklyApi {
   }
 }
 
-function adviceFor(status: number): string {
+function suggestFix(status: number): string {
   if (status === 401 || status === 403)
     return ': set --token or LAUNCHDARKLY_ACCESS_TOKEN to an access token that may read the project'
   return status === 404 ? ': check --project, the key of the project' : ''

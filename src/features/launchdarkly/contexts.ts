@@ -5,7 +5,7 @@ import type { EvaluationContext } from '../../evaluation/model/model.ts'
  * Converts a LaunchDarkly context. The `user` kind becomes the subject and its attributes. Every other kind becomes an
  * object, so a condition can test `organization.plan`. Also accepts the user objects of older SDKs, which have no kind.
  */
-export function contextOf(sent: Readonly<Record<string, unknown>>): EvaluationContext {
+export function convertContext(sent: Readonly<Record<string, unknown>>): EvaluationContext {
   const { kind, ...rest } = sent
   if (kind !== 'multi') return typeof kind === 'string' ? ofKind(kind, rest) : ofUser(rest)
   return Object.fromEntries(

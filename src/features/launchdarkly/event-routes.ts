@@ -17,7 +17,7 @@ import { stepsAnItem } from '../../http/evaluation/work-budget.ts'
 import type { RouteServices } from '../../http/services.ts'
 import { onClose } from '../../http/transport/on-close.ts'
 import type { App } from '../../http/types.ts'
-import { outcomesIn } from './reported-events.ts'
+import { extractOutcomes } from './reported-events.ts'
 import { sdkConfig } from './sdk-config.ts'
 
 const isTimes = (value: unknown): value is number =>
@@ -34,7 +34,7 @@ function isCounter(value: unknown): value is Counter {
 }
 
 /** Returns the counters by flag in a `summary` event. Ignores malformed ones. */
-function* countersIn({ features }: Readonly<Record<string, unknown>>): Generator<readonly [string, Counter[]]> {
+function* readCounters({ features }: Readonly<Record<string, unknown>>): Generator<readonly [string, Counter[]]> {
   for (const [key, feature] of Object.entries(isObject(features) ? features : {})) {
     const counters = isObject(feature) && Array.isArray(feature.counters) ? feature.counters : []
     yield [key, counters.filter(isCounter)]
@@ -42,7 +42,7 @@ function* countersIn({ features }: Readonly<Record<string, unknown>>): Generator
 }
 
 /** Returns the counters by flag of single `feature` events. */
-function summaryOf(events: readonly Readonly<Record<string, unknown>>[]): Map<string, Counter[]> {
+function summarizeEvents(events: readonly Readonly<Record<string, unknown>>[]): Map<string, Counter[]> {
   const flags = new Map<string, Counter[]>()
   for (const { kind, key, variation } of events) {
     const counter = { variation, count: 1 }
@@ -91,11 +91,11 @@ export function eventRoutes(app: App, urls: readonly string[], access: Access, d
   ): Promise<void> {
     return forEachYielding(summary, ([key, counters]) => {
       const total = counters.reduce((sum, { count }) => sum + count, 0)
-      const timesOf = (variations: Readonly<Record<string, Json>>) => {
+      const countByVariation = (variations: Readonly<Record<string, Json>>) => {
         const names = Object.keys(variations)
         return counters.map(({ variation, count }) => [names[variation ?? -1] ?? '', count] as const)
       }
-      countReported(deps, scope, { key, total, timesOf }, userAgent)
+      countReported(deps, scope, { key, total, countByVariation }, userAgent)
     })
   }
 
@@ -111,14 +111,14 @@ export function eventRoutes(app: App, urls: readonly string[], access: Access, d
         const scope = scopeOfRequest(request)
         noteReport(deps, 'launchdarkly', scope)
         const events = [request.body].flat().filter(isObject)
-        const variationsOf = (key: string) => deps.catalog.ruleset.flag(scope.namespace, key)?.variations ?? {}
+        const findVariations = (key: string) => deps.catalog.ruleset.flag(scope.namespace, key)?.variations ?? {}
         // The SDK for PHP sends each evaluation as an event, and no summary.
         const isUnsummarized = request.headers['x-launchdarkly-unsummarized'] !== undefined
         const count = async () => {
-          const outcomes = affordable(outcomesIn(events, variationsOf, isUnsummarized), scope)
+          const outcomes = affordable(extractOutcomes(events, findVariations, isUnsummarized), scope)
           await prepareOutcomes(deps, request, scope, outcomes)()
-          const summaries = events.filter(({ kind }) => kind === 'summary').map(countersIn)
-          for (const summary of isUnsummarized && summaries.length === 0 ? [summaryOf(events)] : summaries)
+          const summaries = events.filter(({ kind }) => kind === 'summary').map(readCounters)
+          for (const summary of isUnsummarized && summaries.length === 0 ? [summarizeEvents(events)] : summaries)
             await countSummary(scope, summary, clientLabel(request))
         }
         const { 'x-launchdarkly-payload-id': id } = request.headers

@@ -4,7 +4,7 @@ import { exportFlag } from './model/export-flag.ts'
 
 /** A flag as LaunchDarkly's server SDKs fetch it, with the segments that it needs. */
 export interface ServerFlag {
-  /** JSON without the version and the opening brace. See `versioned`. */
+  /** JSON without the version and the opening brace. See `withVersion`. */
   readonly text: string
   /** In the same form. */
   readonly segments: SegmentTexts
@@ -14,14 +14,14 @@ export interface ServerFlag {
 /** Cached, because flags share segments. */
 const segmentTexts = new WeakMap<ExportedSegment, string>()
 
-function textOf(segment: ExportedSegment): string {
+function serializeSegment(segment: ExportedSegment): string {
   const text = segmentTexts.get(segment) ?? JSON.stringify(segment).slice(1)
   segmentTexts.set(segment, text)
   return text
 }
 
 /** Adds the version to a flag or segment. */
-export function versioned(text: string, version: number): string {
+export function withVersion(text: string, version: number): string {
   return `{"version":${version},${text}`
 }
 
@@ -38,7 +38,9 @@ export const launchDarklyFormat: SdkFormat<ServerFlag> = {
     return {
       text: JSON.stringify(exported).slice(1),
       segments:
-        segments.size === 0 ? noSegments : new Map([...segments].map(([key, segment]) => [key, textOf(segment)])),
+        segments.size === 0
+          ? noSegments
+          : new Map([...segments].map(([key, segment]) => [key, serializeSegment(segment)])),
       parents: exported.prerequisites.map(({ key }) => key),
     }
   },

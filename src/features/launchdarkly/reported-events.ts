@@ -2,18 +2,18 @@ import { isObject } from '../../base/is-object.ts'
 import type { EvaluationContext, Json } from '../../evaluation/model/model.ts'
 import { exposureEvent } from '../../evaluation/model/names.ts'
 import { readEvent, type SentOutcome } from '../../http/evaluation/tracked-events.ts'
-import { contextOf } from './contexts.ts'
+import { convertContext } from './contexts.ts'
 
 type ReportedEvent = Readonly<Record<string, unknown>>
 
 /**
  * Returns the outcomes in a batch: `custom` events, and the exposures in `feature` events, which SDKs send for rollouts
  * with `trackEvents`. An unsummarized batch has all evaluations, and marks those. Ignores malformed events.
- * `variationsOf` returns the variations of a flag.
+ * `findVariations` returns the variations of a flag.
  */
-export function outcomesIn(
+export function extractOutcomes(
   events: readonly ReportedEvent[],
-  variationsOf: (key: string) => Readonly<Record<string, Json>>,
+  findVariations: (key: string) => Readonly<Record<string, Json>>,
   isUnsummarized: boolean,
 ): SentOutcome[] {
   const contexts = new BatchContexts(events)
@@ -28,7 +28,7 @@ export function outcomesIn(
       const outcome = readEvent({ ...custom, value: metricValue ?? undefined }, index) ?? readEvent(custom, index)
       return outcome ? { ...outcome, isPartial } : []
     }
-    const served = Object.keys(variationsOf(String(key)))[Number(variation ?? -1)]
+    const served = Object.keys(findVariations(String(key)))[Number(variation ?? -1)]
     if (served === undefined) return []
     const outcome = readEvent({ event: exposureEvent, context, exposure: { flag: key, variation: served } }, index)
     // Without the attributes, only the mark shows that a rollout has decided.
@@ -53,14 +53,14 @@ class BatchContexts {
   constructor(events: readonly ReportedEvent[]) {
     for (const event of events) {
       const sent = event.kind === 'index' || event.kind === 'identify' ? sentContext(event) : undefined
-      if (sent) this.#known.set(nameOf(sent.context), sent)
+      if (sent) this.#known.set(identifyContext(sent.context), sent)
     }
   }
 
   /** Returns undefined for an event without a context. */
   of(event: ReportedEvent): SentContext | undefined {
     const own = sentContext(event)
-    const known = own && this.#known.get(nameOf(own.context))
+    const known = own && this.#known.get(identifyContext(own.context))
     if (!known) return own
     const kinds = Object.entries(own.context).map(([name, value]) => {
       const before = known.context[name]
@@ -74,7 +74,7 @@ function sentContext({ context, user, contextKeys, userKey }: ReportedEvent): Se
   const sent = context ?? user
   if (isObject(sent)) {
     const kinds = sent.kind === 'multi' ? Object.values(sent).filter(isObject) : [sent]
-    return { context: contextOf(sent), isPartial: kinds.some(isRedacted) }
+    return { context: convertContext(sent), isPartial: kinds.some(isRedacted) }
   }
   const keys = isObject(contextKeys) ? contextKeys : { user: userKey }
   const kinds = Object.entries(keys).filter(([, key]) => typeof key === 'string')
@@ -90,7 +90,7 @@ function isRedacted({ _meta, privateAttrs }: ReportedEvent): boolean {
 }
 
 /** Identifies a context by its keys. */
-function nameOf({ targetingKey, ...others }: EvaluationContext): string {
+function identifyContext({ targetingKey, ...others }: EvaluationContext): string {
   const kinds = Object.entries(others).flatMap(([kind, value]) => (isObject(value) ? [[kind, value.key]] : []))
   return JSON.stringify([targetingKey, ...kinds.filter(([, key]) => key !== undefined).sort()])
 }

@@ -1,7 +1,7 @@
 import { sharedFrames } from '../../http/compat/shared-frames.ts'
 import { frameParts, frameText } from '../../http/stream/sse.ts'
 import type { Translation, TranslationChanges } from '../../translation/translation.ts'
-import { type ServerFlag, versioned } from './launchdarkly-format.ts'
+import { type ServerFlag, withVersion } from './launchdarkly-format.ts'
 
 let lastVersion = 0
 const versions = new WeakMap<object, number>()
@@ -11,7 +11,7 @@ const versions = new WeakMap<object, number>()
  * ignore a change unless its version is higher than theirs, and the Java SDK only reads 31 bits. A new connection
  * replaces everything regardless of versions.
  */
-export function versionOf(translation: Translation<ServerFlag>): number {
+export function getTranslationVersion(translation: Translation<ServerFlag>): number {
   const version = versions.get(translation) ?? ++lastVersion
   versions.set(translation, version)
   return version
@@ -20,7 +20,7 @@ export function versionOf(translation: Translation<ServerFlag>): number {
 /** Returns an object with all flags in parts. */
 export function flagParts(translation: Translation<ServerFlag>): Generator<string> {
   const texts = translation.items.entries().map(([key, { text }]) => [key, text] as const)
-  return objectParts(texts, versionOf(translation))
+  return objectParts(texts, getTranslationVersion(translation))
 }
 
 /** Returns the document with all flags and segments in parts. */
@@ -28,14 +28,14 @@ export function* documentParts(translation: Translation<ServerFlag>): Generator<
   yield '{"flags":'
   yield* flagParts(translation)
   yield ',"segments":'
-  yield* objectParts(translation.segments, versionOf(translation))
+  yield* objectParts(translation.segments, getTranslationVersion(translation))
   yield '}'
 }
 
 function* objectParts(texts: Iterable<readonly [key: string, text: string]>, version: number): Generator<string> {
   let separator = '{'
   for (const [key, text] of texts) {
-    yield `${separator}${JSON.stringify(key)}:${versioned(text, version)}`
+    yield `${separator}${JSON.stringify(key)}:${withVersion(text, version)}`
     separator = ','
   }
   yield separator === '{' ? '{}' : '}'
@@ -44,7 +44,7 @@ function* objectParts(texts: Iterable<readonly [key: string, text: string]>, ver
 /** Returns the event for a server SDK that has last received this state: all flags, or each change. */
 export const serverFrameSince = sharedFrames<ServerFlag>({
   all: (all) => frameParts('put', all.state, putParts(all)),
-  changed: (all, changes) => inOrder(changes).map((change) => frameOf(change, all)),
+  changed: (all, changes) => orderChanges(changes).map((change) => buildFrame(change, all)),
 })
 
 function* putParts(all: Translation<ServerFlag>): Generator<string> {
@@ -62,16 +62,16 @@ export interface Change {
 }
 
 /** SDKs apply changes one by one, so segments arrive before the flags that need them, and leave after them. */
-export function* inOrder({ items, segments }: TranslationChanges<ServerFlag>): Generator<Change> {
+export function* orderChanges({ items, segments }: TranslationChanges<ServerFlag>): Generator<Change> {
   for (const [key, text] of segments.updated) yield { kind: 'segment', key, text }
   for (const [key, { text }] of items.updated) yield { kind: 'flag', key, text }
   for (const key of items.removed.keys()) yield { kind: 'flag', key }
   for (const key of segments.removed.keys()) yield { kind: 'segment', key }
 }
 
-function frameOf({ kind, key, text }: Change, all: Translation<ServerFlag>): string {
-  const version = versionOf(all)
+function buildFrame({ kind, key, text }: Change, all: Translation<ServerFlag>): string {
+  const version = getTranslationVersion(all)
   const path = JSON.stringify(`/${kind}s/${key}`)
   if (text === undefined) return frameText('delete', all.state, `{"path":${path},"version":${version}}`)
-  return frameText('patch', all.state, `{"path":${path},"data":${versioned(text, version)}}`)
+  return frameText('patch', all.state, `{"path":${path},"data":${withVersion(text, version)}}`)
 }

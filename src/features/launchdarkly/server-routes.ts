@@ -13,9 +13,9 @@ import { revalidated } from '../../http/server/cache-control.ts'
 import { matchesIfNoneMatch, weakEtagOf } from '../../http/server/etag.ts'
 import type { App } from '../../http/types.ts'
 import { sendJson } from '../../http/writes/writing.ts'
-import { launchDarklyFormat, versioned } from './launchdarkly-format.ts'
+import { launchDarklyFormat, withVersion } from './launchdarkly-format.ts'
 import { sdkConfig } from './sdk-config.ts'
-import { documentParts, flagParts, serverFrameSince, versionOf } from './server-events.ts'
+import { documentParts, flagParts, getTranslationVersion, serverFrameSince } from './server-events.ts'
 import { transferEvents, transferParts, transferUpdate } from './transfer-events.ts'
 
 export type ServerDeps = FollowDeps & PolledDeps
@@ -89,7 +89,7 @@ export function serverRoutes(app: App, deps: ServerDeps): void {
         const name = request.params['*']
         const all = await cache.of(scopeOfRequest(request))
         const text = kind === 'flags' ? all.items.get(name)?.text : all.segments.get(name)
-        if (text !== undefined) return sendJson(reply, versioned(text, versionOf(all)))
+        if (text !== undefined) return sendJson(reply, withVersion(text, getTranslationVersion(all)))
         const reason = all.missing.get(name)
         throw new FlagsError('FLAG_NOT_FOUND', `There is no "${name}" in ${kind}${reason ? `: ${reason}` : ''}.`)
       },

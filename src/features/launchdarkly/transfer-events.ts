@@ -2,8 +2,8 @@ import type { Update } from '../../http/compat/follow-state.ts'
 import { sharedFrames } from '../../http/compat/shared-frames.ts'
 import { frameText } from '../../http/stream/sse.ts'
 import type { Translation } from '../../translation/translation.ts'
-import { type ServerFlag, versioned } from './launchdarkly-format.ts'
-import { type Change, inOrder, versionOf } from './server-events.ts'
+import { type ServerFlag, withVersion } from './launchdarkly-format.ts'
+import { type Change, getTranslationVersion, orderChanges } from './server-events.ts'
 
 /** An event of the newer protocol (FDv2), with its data as JSON. */
 export type TransferEvent = readonly [name: string, json: string]
@@ -12,8 +12,13 @@ export type TransferEvent = readonly [name: string, json: string]
 export function* transferEvents(all: Translation<ServerFlag>, basis: string | undefined): Generator<TransferEvent> {
   const items = { updated: all.items, removed: new Map() }
   const segments = { updated: all.segments, removed: new Map() }
-  if (basis === all.state) yield intentOf(versionOf(all), 'none')
-  else yield* changeEvents(all, intentOf(versionOf(all), 'xfer-full'), inOrder({ items, segments }))
+  if (basis === all.state) yield createIntentEvent(getTranslationVersion(all), 'none')
+  else
+    yield* changeEvents(
+      all,
+      createIntentEvent(getTranslationVersion(all), 'xfer-full'),
+      orderChanges({ items, segments }),
+    )
 }
 
 function* changeEvents(
@@ -21,26 +26,26 @@ function* changeEvents(
   first: TransferEvent,
   changes: Iterable<Change>,
 ): Generator<TransferEvent> {
-  const version = versionOf(all)
+  const version = getTranslationVersion(all)
   yield first
   for (const { kind, key, text } of changes) {
     const head = `{"version":${version},"kind":"${kind}","key":${JSON.stringify(key)}`
     if (text === undefined) yield ['delete-object', `${head}}`]
-    else yield ['put-object', `${head},"object":${versioned(text, version)}}`]
+    else yield ['put-object', `${head},"object":${withVersion(text, version)}}`]
   }
-  yield transferred(all.state, version)
+  yield createTransferredEvent(all.state, version)
 }
 
 const reasons = { none: 'up-to-date', 'xfer-full': 'payload-missing', 'xfer-changes': 'stale' }
 
 /** Returns the first event, which announces the others. */
-export function intentOf(target: number, intentCode: keyof typeof reasons): TransferEvent {
+export function createIntentEvent(target: number, intentCode: keyof typeof reasons): TransferEvent {
   const payload = { id: 'flags', target, intentCode, reason: reasons[intentCode] }
   return ['server-intent', JSON.stringify({ payloads: [payload] })]
 }
 
 /** Returns the last event. The SDK then has this state. */
-export function transferred(state: string, version: number): TransferEvent {
+export function createTransferredEvent(state: string, version: number): TransferEvent {
   return ['payload-transferred', JSON.stringify({ state, version })]
 }
 
@@ -54,19 +59,22 @@ export function* transferParts(events: Iterable<TransferEvent>): Generator<strin
   yield ']}'
 }
 
-export function framesOf(events: Iterable<TransferEvent>, id: string): Buffer {
-  return Buffer.from([...textsOf(events, id)].join(''))
+export function encodeFrames(events: Iterable<TransferEvent>, id: string): Buffer {
+  return Buffer.from([...formatEvents(events, id)].join(''))
 }
 
-function* textsOf(events: Iterable<TransferEvent>, id: string): Generator<string> {
+function* formatEvents(events: Iterable<TransferEvent>, id: string): Generator<string> {
   for (const [name, json] of events) yield frameText(name, id, json)
 }
 
 /** Returns the events for a stream that has last received the state `sent`: each change, or all flags. */
 const frameSince = sharedFrames<ServerFlag>({
-  all: (all) => textsOf(transferEvents(all, undefined), all.state),
+  all: (all) => formatEvents(transferEvents(all, undefined), all.state),
   changed: (all, changes) =>
-    textsOf(changeEvents(all, intentOf(versionOf(all), 'xfer-changes'), inOrder(changes)), all.state),
+    formatEvents(
+      changeEvents(all, createIntentEvent(getTranslationVersion(all), 'xfer-changes'), orderChanges(changes)),
+      all.state,
+    ),
 })
 
 /** Precedes the state of an SDK that has its flags from another connection. */
@@ -85,6 +93,6 @@ export async function transferUpdate(
   const unchanged = elsewhere + all.state
   if (sent === unchanged) return { state: unchanged, frame: null }
   if (sent === '' && basis === all.state)
-    return { state: unchanged, frame: framesOf(transferEvents(all, basis), all.state) }
+    return { state: unchanged, frame: encodeFrames(transferEvents(all, basis), all.state) }
   return { state: all.state, frame: await frameSince(all, sent) }
 }

@@ -48,14 +48,18 @@ export function createPlannedWrites(keys: readonly Uint8Array[], caller: string)
 }
 
 /** Returns the reason why the user cannot confirm the change in this client, if there is one. */
-export function whyUnasked({ request }: PlannedWrite, canAsk: boolean): string | undefined {
+export function explainUnconfirmable({ request }: PlannedWrite, canAsk: boolean): string | undefined {
   if (!canAsk) return 'This client cannot ask the user for a confirmation.'
   const { length } = JSON.stringify(request.body)
   return length > shownCharactersMax ? 'The change is too long for a confirmation.' : undefined
 }
 
 /** Asks the user to confirm a change. `state` is the signed change. */
-export async function ask(planned: PlannedWrite, state: string, api: AgentApi): Promise<InputRequiredResult> {
+export async function askForConfirmation(
+  planned: PlannedWrite,
+  state: string,
+  api: AgentApi,
+): Promise<InputRequiredResult> {
   const { flag, effect, request } = planned
   const { reason } = request.query ?? {}
   const { impact, warnings } = await previewWrite(planned, api)
@@ -115,7 +119,7 @@ export function isAnswered(responses: Record<string, unknown> | undefined): bool
 }
 
 /** Returns why the user did not confirm the change, or undefined if they did. Every answer is final. */
-export function rejectionIn(
+export function findRejection(
   responses: Record<string, unknown> | undefined,
   { flag }: PlannedWrite,
 ): string | undefined {

@@ -2,7 +2,7 @@ import { McpServer } from '@modelcontextprotocol/server'
 import { type AgentApi, ApiRejection } from './api.ts'
 import { createPlannedWrites } from './confirmation.ts'
 import type { Tool } from './tool.ts'
-import { failed, succeeded } from './tool-result.ts'
+import { toToolError, toToolResult } from './tool-result.ts'
 import { changeFlag } from './tools/change-flag.ts'
 import { createFlag } from './tools/create-flag.ts'
 import { explainValue } from './tools/explain-value.ts'
@@ -84,14 +84,15 @@ export function createAgentServer(deps: AgentServerDeps): McpServer {
     server.registerTool(name, { title, description, inputSchema, annotations }, async (given, context) => {
       const known = Object.entries(defaults).filter(([name]) => name in inputSchema.shape)
       const input = { ...Object.fromEntries(known), ...given } as never
-      const rounded = roundedIn(input)
-      if (rounded !== undefined) return failed({ detail: `${rounded} may have lost digits. Send it as a string.` })
+      const rounded = findUnsafeInteger(input)
+      if (rounded !== undefined) return toToolError({ detail: `${rounded} may have lost digits. Send it as a string.` })
       const api = openApi()
       try {
-        if (isReading) return succeeded(await tool.read(input, api), tool.list)
+        if (isReading) return toToolResult(await tool.read(input, api), tool.list)
         return await runWritingTool(tool, input, { api, writes, server, context })
       } catch (error) {
-        if (error instanceof ApiRejection) return failed({ ...error.problem, next: advice[error.problem.code ?? ''] })
+        if (error instanceof ApiRejection)
+          return toToolError({ ...error.problem, next: advice[error.problem.code ?? ''] })
         throw error
       }
     })
@@ -103,11 +104,11 @@ export function createAgentServer(deps: AgentServerDeps): McpServer {
  * Returns an integer that a double cannot represent exactly, if there is one. JSON parsers round ids of users above
  * 2^53.
  */
-function roundedIn(value: unknown): number | undefined {
+function findUnsafeInteger(value: unknown): number | undefined {
   if (typeof value === 'number') return Number.isInteger(value) && !Number.isSafeInteger(value) ? value : undefined
   if (typeof value !== 'object' || value === null) return undefined
   for (const member of Object.values(value)) {
-    const rounded = roundedIn(member)
+    const rounded = findUnsafeInteger(member)
     if (rounded !== undefined) return rounded
   }
   return undefined

@@ -12,7 +12,7 @@ function resultText(result: object, list?: string): string {
   const omitted = new Set<string>()
   let text = JSON.stringify(shown)
   while (text.length > resultCharactersMax) {
-    const [name, value] = largestOf(shown)
+    const [name, value] = findLargestProperty(shown)
     if (name === list && Array.isArray(value) && value.length > 1) shown[name] = value.slice(0, value.length / 2)
     else delete shown[name]
     omitted.add(name)
@@ -22,16 +22,18 @@ function resultText(result: object, list?: string): string {
   return text
 }
 
-function largestOf(result: Record<string, unknown>): [string, unknown] {
-  const lengthOf = (value: unknown) => JSON.stringify(value)?.length ?? 0
-  return Object.entries(result).reduce((largest, one) => (lengthOf(one[1]) > lengthOf(largest[1]) ? one : largest))
+function findLargestProperty(result: Record<string, unknown>): [string, unknown] {
+  const measureJson = (value: unknown) => JSON.stringify(value)?.length ?? 0
+  return Object.entries(result).reduce((largest, one) =>
+    measureJson(one[1]) > measureJson(largest[1]) ? one : largest,
+  )
 }
 
 /** Returns the result of a tool. `list` is the property that can be shortened. */
-export function succeeded(result: object, list?: string): CallToolResult {
+export function toToolResult(result: object, list?: string): CallToolResult {
   return { content: [{ type: 'text', text: resultText(result, list) }] }
 }
 
-export function failed(problem: object): CallToolResult {
-  return { ...succeeded(problem), isError: true }
+export function toToolError(problem: object): CallToolResult {
+  return { ...toToolResult(problem), isError: true }
 }

@@ -26,11 +26,11 @@ export interface WritingTool<Shape extends z.ZodRawShape = z.ZodRawShape> extend
 export type Tool = ReadingTool | WritingTool
 
 /** Infers the type of the input from the schema. */
-export function readingTool<Shape extends z.ZodRawShape>(tool: ReadingTool<Shape>): Tool {
+export function defineReadingTool<Shape extends z.ZodRawShape>(tool: ReadingTool<Shape>): Tool {
   return tool as unknown as Tool
 }
 
-export function writingTool<Shape extends z.ZodRawShape>(tool: WritingTool<Shape>): Tool {
+export function defineWritingTool<Shape extends z.ZodRawShape>(tool: WritingTool<Shape>): Tool {
   return tool as unknown as Tool
 }
 

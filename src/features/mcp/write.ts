@@ -15,18 +15,18 @@ import { reasonCharactersMax } from '../../base/limits.ts'
 import type { Flag } from '../../evaluation/model/model.ts'
 import { type AgentApi, ApiRejection, flagPath, segmentPath } from './api.ts'
 import {
-  ask,
+  askForConfirmation,
+  explainUnconfirmable,
+  findRejection,
   isAnswered,
   type PlannedWrite,
   type PlannedWrites,
   previewWrite,
-  rejectionIn,
-  whyUnasked,
 } from './confirmation.ts'
 import { describeOverride } from './describe-override.ts'
 import { requestWithImpact } from './request-with-impact.ts'
 import type { WritingTool } from './tool.ts'
-import { failed, succeeded } from './tool-result.ts'
+import { toToolError, toToolResult } from './tool-result.ts'
 
 interface Call {
   readonly api: AgentApi
@@ -44,23 +44,25 @@ export async function runWritingTool(tool: WritingTool, input: object, call: Cal
   const confirmed = context.mcpReq.requestState<PlannedWrite>()
   if (confirmed) {
     const { inputResponses } = context.mcpReq
-    if (!isAnswered(inputResponses)) return ask(confirmed, await writes.sign(confirmed, context), api)
-    const rejection = rejectionIn(inputResponses, confirmed)
+    if (!isAnswered(inputResponses)) return askForConfirmation(confirmed, await writes.sign(confirmed, context), api)
+    const rejection = findRejection(inputResponses, confirmed)
     return rejection === undefined
       ? written(confirmed, api)
-      : failed({ detail: `${rejection} Nothing was changed. Do not repeat the call. Ask the user how to continue.` })
+      : toToolError({
+          detail: `${rejection} Nothing was changed. Do not repeat the call. Ask the user how to continue.`,
+        })
   }
-  const client = clientOf(server, context)
+  const client = identifyClient(server, context)
   const { role, environments } = await api.request({ method: 'GET', path: '/whoami' })
   const mayWrite = role === 'write' || role === 'admin'
   const plan = await tool.plan(withEnvironment(tool, input, environments), api)
   const planned = signedBy(client.name, { ...plan, override: await describeOverride(plan.flag, plan.request, api) })
   if (environments || !mayWrite) return written(planned, api)
-  const obstacle = whyUnasked(planned, client.canAsk)
-  if (obstacle === undefined) return ask(planned, await writes.sign(planned, context), api)
+  const obstacle = explainUnconfirmable(planned, client.canAsk)
+  if (obstacle === undefined) return askForConfirmation(planned, await writes.sign(planned, context), api)
   const { impact } = await previewWrite(planned, api)
   const detail = `${obstacle} Nothing was changed. Ask the user to run the command or to use the dashboard.`
-  return failed({ detail, impact, command: planned.command, page: pageOf(planned, api) })
+  return toToolError({ detail, impact, command: planned.command, page: buildDashboardUrl(planned, api) })
 }
 
 type ToolResult = CallToolResult | InputRequiredResult
@@ -84,7 +86,7 @@ interface Envelope {
 }
 
 /** Older clients describe themselves once per connection. */
-function clientOf({ server }: McpServer, { mcpReq }: ServerContext): Client {
+function identifyClient({ server }: McpServer, { mcpReq }: ServerContext): Client {
   const envelope: Envelope = mcpReq.envelope ?? {}
   const { elicitation } = envelope[CLIENT_CAPABILITIES_META_KEY] ?? server.getClientCapabilities() ?? {}
   const name = (envelope[CLIENT_INFO_META_KEY] ?? server.getClientVersion())?.name
@@ -102,7 +104,7 @@ function signedBy(client: string | undefined, planned: PlannedWrite): PlannedWri
 }
 
 /** Returns the URL of the page where the user can make the change. */
-function pageOf({ kind, flag, request: { method, query = {} } }: PlannedWrite, { url }: AgentApi): string {
+function buildDashboardUrl({ kind, flag, request: { method, query = {} } }: PlannedWrite, { url }: AgentApi): string {
   const { namespace = 'default', environment = 'default' } = query
   const path = kind === 'segment' ? segmentPath(flag) : method === 'POST' ? '/flags' : flagPath(flag)
   return `${url}/ui${path}?${new URLSearchParams({ namespace, env: environment })}`
@@ -114,7 +116,7 @@ async function written({ kind, effect, request, override }: PlannedWrite, api: A
     const isSwitchOff = request.method === 'PATCH' && classifyPatches([request.body]) === 'switch-off'
     const response = await (isSwitchOff ? api.request(request) : requestWithImpact(api, request))
     const { impact, warning, warnings } = response
-    if (kind === 'segment') return succeeded({ done: effect, impact, warning, warnings })
+    if (kind === 'segment') return toToolResult({ done: effect, impact, warning, warnings })
     const flag = response as unknown as Flag
     const { key, version, fallthrough } = flag
     const { environment } = request.query ?? {}
@@ -122,15 +124,15 @@ async function written({ kind, effect, request, override }: PlannedWrite, api: A
     const guards = fallthrough && 'rollout' in fallthrough ? fallthrough.rollout.guards : undefined
     const events = guards?.map(({ event }) => `"${event}"`).join(' and ')
     const next = events && `Check that applications report ${events} with POST /track. The guard needs these events.`
-    return succeeded({ key, environment, impact, state, guards, version, override, warning, warnings, next })
+    return toToolResult({ key, environment, impact, state, guards, version, override, warning, warnings, next })
   } catch (error) {
     if (!(error instanceof ApiRejection && error.problem.code === 'APPROVAL_REQUIRED')) throw error
     const response = await requestWithImpact(api, { ...request, query: { ...request.query, propose: 'true' } })
     const { id, url, required, key, version, warning, impact } = response
     // The retry may reach another node, or the protection may be gone, in which case the change has been made.
-    if (url === undefined) return succeeded({ key, version, warning })
+    if (url === undefined) return toToolResult({ key, version, warning })
     const detail =
       'Nothing has changed yet. The change is proposed, because this environment needs approvals. Give the URL to the user.'
-    return succeeded({ detail, impact, proposal: id, url, approvalsNeeded: required, warning })
+    return toToolResult({ detail, impact, proposal: id, url, approvalsNeeded: required, warning })
   }
 }

@@ -8,20 +8,20 @@ import { clockDifferenceMs, type Session } from './sessions.ts'
 /** Accepts the sessions of people and the tokens of CI jobs. */
 export function createAuthenticator({ sessions, jobs }: People): Authenticator {
   /** Returns undefined if the session has ended or its rights were removed. */
-  function identityOf(session: Session | undefined, nowMs: number): Identity | undefined {
-    const rights = session && sessions.rightsOf(session, nowMs)
+  function resolveIdentity(session: Session | undefined, nowMs: number): Identity | undefined {
+    const rights = session && sessions.resolveRights(session, nowMs)
     if (!rights) return undefined
-    const identity = { caller: callerOf(session, rights), expiresAtMs: session.untilMs + clockDifferenceMs }
+    const identity = { caller: toCaller(session, rights), expiresAtMs: session.untilMs + clockDifferenceMs }
     if (session.issuer !== undefined) return identity
-    return { ...identity, use: `${session.id} ${sessions.grantOf(session)} ${session.name}` }
+    return { ...identity, use: `${session.id} ${sessions.findGrantId(session)} ${session.name}` }
   }
 
   return {
-    read: (secret, nowMs) => identityOf(sessions.read(secret, nowMs), nowMs),
+    read: (secret, nowMs) => resolveIdentity(sessions.read(secret, nowMs), nowMs),
     needsIssuer: (secret) => jobs?.isClaimed(secret) ?? false,
-    verify: async (secret, nowMs) => identityOf(await jobs?.verify(secret), nowMs),
+    verify: async (secret, nowMs) => resolveIdentity(await jobs?.verify(secret), nowMs),
     isInForce(caller, nowMs) {
-      const current = identityOf(sessionOf(caller), nowMs)?.caller
+      const current = resolveIdentity(findSession(caller), nowMs)?.caller
       // A request narrows a caller with several grants to those that it needs.
       return isDeepStrictEqual(current?.grants ?? current, caller.grants ?? caller)
     },
@@ -29,7 +29,7 @@ export function createAuthenticator({ sessions, jobs }: People): Authenticator {
 }
 
 /** Returns the session of a person or CI job, and undefined for API keys. */
-export function sessionOf(caller: Caller | null): Session | undefined {
+export function findSession(caller: Caller | null): Session | undefined {
   return caller?.session as Session | undefined
 }
 
@@ -42,12 +42,12 @@ export interface PersonUse {
 }
 
 /** Returns the person in a usage record, or undefined if the record is for an API key. */
-export function personIn(use: string): PersonUse | undefined {
+export function parsePersonUse(use: string): PersonUse | undefined {
   const [id = '', grant, ...name] = use.split(' ')
   return id.startsWith(personPrefix) && grant !== undefined ? { id, grant, name: name.join(' ') } : undefined
 }
 
-function callerOf(session: Session, rights: Rights): Caller {
+function toCaller(session: Session, rights: Rights): Caller {
   const { id, name, issuer, untilMs } = session
   const caller = { id, name, ...rights, session }
   // Keys that a person creates may outlive the session, and those of a job may not.

@@ -48,7 +48,7 @@ export function addPeopleCommands(program: Command, start: Start): void {
   addConnectionOptions(people.command('list', { isDefault: true }).description('list the rights')).action(
     start(async ({ api, print }) => {
       const response = await api.request({ method: 'GET', path: '/grants' })
-      await print(response, () => tableOf((response as GrantList).grants))
+      await print(response, () => formatGrants((response as GrantList).grants))
     }),
   )
 
@@ -103,7 +103,7 @@ async function whyUnknown(api: ApiClient, who: string): Promise<string | undefin
 /** Maximum names in a warning. */
 const namesMax = 20
 
-function tableOf(grants: readonly ListedGrant[]): string {
+function formatGrants(grants: readonly ListedGrant[]): string {
   return formatList(
     [
       ['ID', 'CLAIM', 'ROLE', 'NAMESPACES', 'ENVIRONMENTS', 'ISSUER', 'BY'],

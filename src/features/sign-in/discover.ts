@@ -36,7 +36,7 @@ function publishedIssuer(error: unknown): string | undefined {
 }
 
 /** Returns why an issuer cannot be used, with the solution if the operator can correct it. */
-export function reasonOf({ message, cause }: Error): string {
+export function explainFailure({ message, cause }: Error): string {
   if (cause instanceof Response) {
     const { status } = cause
     const advice = status === 401 || status === 403 ? '. It must publish its configuration to everyone' : ''

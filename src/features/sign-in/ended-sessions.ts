@@ -21,7 +21,7 @@ export function createEndedSessions({ keys, registers }: Pick<Catalog, 'keys' | 
   registers.follow((changed) => {
     let isChanged = false
     for (const registerKey of changed) {
-      const who = endedIn(registerKey)
+      const who = parseEndedSubject(registerKey)
       // The log can forget an entry early under load. The session stays ended.
       const record = who === undefined ? undefined : collection.get(registerKey)
       if (who === undefined || !record) continue
@@ -34,24 +34,24 @@ export function createEndedSessions({ keys, registers }: Pick<Catalog, 'keys' | 
   return {
     async end(who, options) {
       const { actor, reason, requestId } = options
-      const resource = { namespace: '', kind: 'session', key: keyOf(who), registers: ['session'] } as const
+      const resource = { namespace: '', kind: 'session', key: toLogKey(who), registers: ['session'] } as const
       const change = { change: 'deleted', before: null, after: null, actor, reason, requestId } as const
-      const changes = [{ key: endedRegisterKey(keyOf(who)), value: null }, log.register({ ...resource, ...change })]
+      const changes = [{ key: endedRegisterKey(toLogKey(who)), value: null }, log.register({ ...resource, ...change })]
       await writes.write(changes, options)
     },
 
-    endedMs: (who) => ended.get(keyOf(who)) ?? 0,
+    endedMs: (who) => ended.get(toLogKey(who)) ?? 0,
   }
 }
 
 /** Returns whose sessions a register ends. */
-function endedIn(registerKey: string): string | undefined {
+function parseEndedSubject(registerKey: string): string | undefined {
   if (!isLogKey(registerKey)) return parseEndedKey(registerKey)
   const { kind, key } = parseLogKey(registerKey)
   return kind === 'session' ? key : undefined
 }
 
 /** Returns the text as the key of an audit log entry. Register keys use `|` as separator. */
-function keyOf(who: string): string {
+function toLogKey(who: string): string {
   return who.toLowerCase().replaceAll('|', '%7c')
 }

@@ -11,7 +11,7 @@ import { ackFields, line, reason } from '../../http/schemas.ts'
 import type { RouteServices } from '../../http/services.ts'
 import type { App } from '../../http/types.ts'
 import type { AccessRights } from './access-rights.ts'
-import { personIn, sessionOf } from './authenticator.ts'
+import { findSession, parsePersonUse } from './authenticator.ts'
 import { grantResponse, grantsResponse, newGrantBody, peopleResponse } from './grant-schemas.ts'
 import type { NewGrant } from './grants.ts'
 import { isSameIssuer } from './same-issuer.ts'
@@ -35,8 +35,8 @@ export function grantRoutes(app: App, deps: GrantsDeps): void {
     },
     handler: ({ caller }) => ({
       grants: rights.grants.list().map((one) => {
-        const { claims, issuer } = sessionOf(caller) ?? {}
-        const isOwn = claims && rights.grants.rightsOf(claims, issuer, one.id)?.role !== 'admin'
+        const { claims, issuer } = findSession(caller) ?? {}
+        const isOwn = claims && rights.grants.resolveRights(claims, issuer, one.id)?.role !== 'admin'
         return isOwn ? { ...one, own: true } : one
       }),
     }),
@@ -105,7 +105,7 @@ function sessionRoutes(app: App, { rights, keyUses }: GrantsDeps): void {
     handler() {
       const grants = new Map(rights.grants.list().map((one) => [one.id, one]))
       const found = keyUses.all(nodeTime.wallMs()).flatMap(([use, usedMs]) => {
-        const person = personIn(use)
+        const person = parsePersonUse(use)
         if (!person) return []
         const { grant, ...who } = person
         const role = grants.get(grant)?.role

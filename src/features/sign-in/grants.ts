@@ -41,14 +41,14 @@ export interface Grants {
   /** Throws NOT_FOUND. */
   remove(id: string, options: WriteOptions): Promise<void>
   /**
-   * Returns one matching value per grant, which is all that `rightsOf` needs. This keeps sessions small for people who
-   * are in hundreds of groups.
+   * Returns one matching value per grant, which is all that `resolveRights` needs. This keeps sessions small for people
+   * who are in hundreds of groups.
    */
-  claimsIn(valuesOf: (claim: string) => readonly string[], issuer?: string): Claims
+  pickMatchingClaims(readClaim: (claim: string) => readonly string[], issuer?: string): Claims
   /** Returns undefined if no grant matches the claims. `without` is the id of a grant to leave out. */
-  rightsOf(claims: Claims, issuer?: string, without?: string): Rights | undefined
+  resolveRights(claims: Claims, issuer?: string, without?: string): Rights | undefined
   /** Returns the id of the grant that decides the role, or undefined if none matches the claims. */
-  decisiveFor(claims: Claims, issuer?: string): string | undefined
+  findStrongestGrantId(claims: Claims, issuer?: string): string | undefined
 }
 
 export function createGrants(catalog: Pick<Catalog, 'keys' | 'table'>, newId: () => string): Grants {
@@ -60,10 +60,12 @@ export function createGrants(catalog: Pick<Catalog, 'keys' | 'table'>, newId: ()
   })
   const list = () => grants.rows().sort(byCreation)
   const matching = (claims: Claims, issuer?: string, without?: string) => {
-    const valuesOf = (claim: string) => (Object.hasOwn(claims, claim) ? (claims[claim] ?? []) : [])
+    const readClaim = (claim: string) => (Object.hasOwn(claims, claim) ? (claims[claim] ?? []) : [])
     return list().filter(
       (one) =>
-        isSameIssuer(one.issuer, issuer) && one.id !== without && matchOf(one, valuesOf(one.claim)) !== undefined,
+        isSameIssuer(one.issuer, issuer) &&
+        one.id !== without &&
+        findMatchingValue(one, readClaim(one.claim)) !== undefined,
     )
   }
 
@@ -85,29 +87,29 @@ export function createGrants(catalog: Pick<Catalog, 'keys' | 'table'>, newId: ()
       await grants.write(id, null, null, options)
     },
 
-    claimsIn(valuesOf, issuer) {
+    pickMatchingClaims(readClaim, issuer) {
       const found = new Map<string, Set<string>>()
       for (const grant of grants.rows()) {
-        const value = isSameIssuer(grant.issuer, issuer) ? matchOf(grant, valuesOf(grant.claim)) : undefined
+        const value = isSameIssuer(grant.issuer, issuer) ? findMatchingValue(grant, readClaim(grant.claim)) : undefined
         if (value !== undefined) found.set(grant.claim, (found.get(grant.claim) ?? new Set()).add(value))
       }
       return Object.fromEntries([...found].map(([claim, values]) => [claim, [...values]]))
     },
 
-    rightsOf: (claims, issuer, without) => sumOf(matching(claims, issuer, without)),
-    decisiveFor: (claims, issuer) => decisiveOf(matching(claims, issuer))?.id,
+    resolveRights: (claims, issuer, without) => combineRights(matching(claims, issuer, without)),
+    findStrongestGrantId: (claims, issuer) => findStrongestGrant(matching(claims, issuer))?.id,
   }
 }
 
 /** Returns a grant with the highest role: one without limits, otherwise the oldest. */
-function decisiveOf(matching: readonly Grant[]): Grant | undefined {
+function findStrongestGrant(matching: readonly Grant[]): Grant | undefined {
   const rank = Math.max(...matching.map(({ role }) => roles.indexOf(role)))
   const highest = matching.filter(({ role }) => roles.indexOf(role) === rank)
   return highest.find(({ namespaces, environments }) => !namespaces && !environments) ?? highest[0]
 }
 
-function sumOf(matching: readonly Grant[]): Rights | undefined {
-  const first = decisiveOf(matching)
+function combineRights(matching: readonly Grant[]): Rights | undefined {
+  const first = findStrongestGrant(matching)
   if (!first) return undefined
   const { role, environments } = first
   const alike = matching.filter((grant) => grant.role === role && isSameList(grant.environments, environments))
@@ -131,7 +133,7 @@ function isSameList(a: readonly string[] | undefined, b: readonly string[] | und
 }
 
 /** Returns the first value that matches the grant. */
-function matchOf({ claim, value }: NewGrant, values: readonly string[]): string | undefined {
+function findMatchingValue({ claim, value }: NewGrant, values: readonly string[]): string | undefined {
   // Mail servers ignore case, and providers return addresses as users typed them.
   const plain = (text: string) => (claim === 'email' ? text.toLowerCase() : text)
   return values.find((one) => isLike(plain(one), plain(value)))

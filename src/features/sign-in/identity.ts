@@ -13,7 +13,7 @@ const shownCharactersMax = 500
  * Returns the values of a claim. The path can contain dots, and so can names: Auth0 names claims by URL. Ignores email
  * addresses that the provider has not verified, because users could enter the address of a colleague.
  */
-export function valuesOf(claims: Stated, path: string): readonly string[] {
+export function readClaimValues(claims: Stated, path: string): readonly string[] {
   if (path === 'email' && String(claims.email_verified) !== 'true') return []
   return [at(claims, path)].flat().flatMap((value) => {
     return typeof value === 'string' || typeof value === 'number' || typeof value === 'boolean' ? String(value) : []
@@ -32,8 +32,8 @@ function at(claims: Stated, path: string): unknown {
 }
 
 /** Returns the name of a person for the history: the email address if it is verified. */
-export function nameOf(claims: Stated): string {
-  const names = [valuesOf(claims, 'email')[0], claims.preferred_username, claims.name, claims.sub]
+export function pickDisplayName(claims: Stated): string {
+  const names = [readClaimValues(claims, 'email')[0], claims.preferred_username, claims.name, claims.sub]
   const name = names.find((one) => typeof one === 'string' && one !== '') ?? 'unknown'
   return String(name)
     .replace(/\p{Cc}/gu, ' ')
@@ -42,7 +42,7 @@ export function nameOf(claims: Stated): string {
 
 /** Lists the claims for an error message, so that an administrator can write a grant. */
 export function describeClaims(claims: Stated): string {
-  const isUnverified = valuesOf(claims, 'email').length === 0
+  const isUnverified = readClaimValues(claims, 'email').length === 0
   const parts = Object.keys(claims)
     .filter((name) => !technical.has(name) && name !== 'email_verified')
     .map(

@@ -2,9 +2,9 @@ import { FlagsError } from '../../base/errors.ts'
 import { keyNameCharactersMax } from '../../base/limits.ts'
 import type { JobTokenSettings } from '../../http/transport/limits.ts'
 import type { AccessRights } from './access-rights.ts'
-import { describeClaims, valuesOf } from './identity.ts'
+import { describeClaims, readClaimValues } from './identity.ts'
 import { isSameIssuer } from './same-issuer.ts'
-import { digestOf, type Session } from './sessions.ts'
+import { hashIdentifier, type Session } from './sessions.ts'
 import type { VerifyToken } from './token-verifier.ts'
 
 /** Accepts the tokens that CI systems issue to their jobs, so that jobs need no stored API key. */
@@ -19,26 +19,26 @@ export function createJobTokens(
   { issuers, audience }: JobTokenSettings,
   { grants, verify }: Pick<AccessRights, 'grants'> & { readonly verify: VerifyToken },
 ): JobTokens {
-  function issuerOf(secret: string): string | undefined {
-    const issuer = payloadOf(secret)?.iss
+  function readIssuer(secret: string): string | undefined {
+    const issuer = decodePayload(secret)?.iss
     return typeof issuer === 'string' ? issuers.find((one) => isSameIssuer(one, issuer)) : undefined
   }
 
   return {
-    isClaimed: (secret) => issuerOf(secret) !== undefined,
+    isClaimed: (secret) => readIssuer(secret) !== undefined,
 
     async verify(secret) {
-      const issuer = issuerOf(secret) ?? ''
+      const issuer = readIssuer(secret) ?? ''
       const claims = await verify(secret, issuer, audience)
       const { sub = '', iat = 0, exp = 0 } = claims
-      const matching = grants.claimsIn((claim) => valuesOf(claims, claim), issuer)
-      if (!grants.rightsOf(matching, issuer)) {
+      const matching = grants.pickMatchingClaims((claim) => readClaimValues(claims, claim), issuer)
+      if (!grants.resolveRights(matching, issuer)) {
         const message = `The job ${sub} has no access yet. An administrator can grant it, with flags-mesh people allow 'sub=${sub}' --issuer ${issuer}. Claims: ${describeClaims(claims)}`
         throw new FlagsError('FORBIDDEN', message)
       }
       const name = sub.replace(/\p{Cc}/gu, ' ').slice(0, keyNameCharactersMax)
       return {
-        id: `job:${digestOf(issuer, sub)}`,
+        id: `job:${hashIdentifier(issuer, sub)}`,
         name,
         claims: matching,
         issuer,
@@ -50,7 +50,7 @@ export function createJobTokens(
 }
 
 /** Returns the content of a JSON Web Token, or undefined for other texts. */
-function payloadOf(secret: string): { readonly iss?: unknown } | undefined {
+function decodePayload(secret: string): { readonly iss?: unknown } | undefined {
   const [, payload, signature, ...more] = secret.startsWith('eyJ') ? secret.split('.') : []
   if (!payload || !signature || more.length > 0) return undefined
   try {

@@ -1,7 +1,7 @@
 import type * as Client from 'openid-client'
 import { FlagsError } from '../../base/errors.ts'
 import type { SignInSettings } from '../../http/transport/limits.ts'
-import { discover, reasonOf } from './discover.ts'
+import { discover, explainFailure } from './discover.ts'
 import { clockDifferenceMs } from './sessions.ts'
 
 /** What the provider states about a person. */
@@ -60,7 +60,7 @@ export class Provider {
   }
 
   /** Returns the URL at which a person signs in. `prompt` is that of OpenID Connect. */
-  urlFor({ verifier, nonce, state }: Expected, prompt: 'none' | 'login' | undefined): Promise<string> {
+  buildAuthorizationUrl({ verifier, nonce, state }: Expected, prompt: 'none' | 'login' | undefined): Promise<string> {
     return this.#ask(async (client, config) => {
       const parameters = {
         redirect_uri: this.#returnUrl,
@@ -82,7 +82,7 @@ export class Provider {
       const result = new URL(this.#returnUrl)
       result.search = response
       const checks = { pkceCodeVerifier: verifier, expectedNonce: nonce, expectedState: state }
-      return identityOf(client, config, await client.authorizationCodeGrant(config, result, checks))
+      return fetchIdentity(client, config, await client.authorizationCodeGrant(config, result, checks))
     })
   }
 
@@ -129,7 +129,7 @@ export class Provider {
   pollDevice(deviceCode: string): Promise<Identity> {
     return this.#ask(async (client, config) => {
       const kind = 'urn:ietf:params:oauth:grant-type:device_code'
-      return identityOf(client, config, await client.genericGrantRequest(config, kind, { device_code: deviceCode }))
+      return fetchIdentity(client, config, await client.genericGrantRequest(config, kind, { device_code: deviceCode }))
     })
   }
 
@@ -162,7 +162,7 @@ export class Provider {
 }
 
 /** Adds the user information, because providers need not repeat it in the ID token. */
-async function identityOf(client: typeof Client, config: Client.Configuration, tokens: Tokens): Promise<Identity> {
+async function fetchIdentity(client: typeof Client, config: Client.Configuration, tokens: Tokens): Promise<Identity> {
   const stated = tokens.claims()
   if (!stated) throw new Rejection('no_id_token', 'it returned no ID token')
   const more = await moreAbout(client, config, tokens.access_token, stated.sub)
@@ -199,13 +199,13 @@ function isMissing(error: unknown): boolean {
 /** Converts an error of the client to one with a solution. */
 function explained(client: typeof Client, issuer: string, error: unknown): Error {
   if (error instanceof FlagsError || error instanceof Rejection) return error
-  const rejection = rejectionIn(client, error)
+  const rejection = toRejection(client, error)
   if (rejection && !passing.has(rejection.reason)) return rejection
   if ((error as { readonly code?: string }).code === 'OAUTH_JWT_TIMESTAMP_CHECK_FAILED') {
     const text = `The clocks of this node and ${issuer} differ by more than ${clockDifferenceMs / 1_000} s. Correct the one that is wrong.`
     return new FlagsError('PROVIDER_UNAVAILABLE', text)
   }
-  const reason = rejection?.message ?? reasonOf(error as Error)
+  const reason = rejection?.message ?? explainFailure(error as Error)
   return new FlagsError('PROVIDER_UNAVAILABLE', `The identity provider ${issuer} cannot be used: ${reason}.`, {
     retryAfterSeconds: 5,
   })
@@ -214,16 +214,16 @@ function explained(client: typeof Client, issuer: string, error: unknown): Error
 /** Errors of OAuth that say nothing about the request. */
 const passing: ReadonlySet<string> = new Set(['server_error', 'temporarily_unavailable'])
 
-function rejectionIn(client: typeof Client, error: unknown): Rejection | undefined {
+function toRejection(client: typeof Client, error: unknown): Rejection | undefined {
   const isRejected = error instanceof client.ResponseBodyError && error.status < 500 && error.status !== 429
   if (isRejected || error instanceof client.AuthorizationResponseError)
-    return new Rejection(error.error, textOf(error.error_description ?? error.error))
+    return new Rejection(error.error, trimFinalPeriod(error.error_description ?? error.error))
   if (!(error instanceof client.WWWAuthenticateChallengeError)) return undefined
   const { error: code = 'unauthorized', error_description: text = code } = error.cause[0]?.parameters ?? {}
-  return new Rejection(code, textOf(text))
+  return new Rejection(code, trimFinalPeriod(text))
 }
 
 /** Returns a description without its final period, because it becomes a part of a sentence. */
-function textOf(description: string): string {
+function trimFinalPeriod(description: string): string {
   return description.trim().replace(/\.$/, '')
 }

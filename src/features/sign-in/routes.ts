@@ -72,7 +72,7 @@ export function signInRoutes(
 
   /** Limits each address, because every sign-in sends requests to the provider. */
   function admitted({ ip }: FastifyRequest): SignIn {
-    const signIn = availableIn(people)
+    const signIn = requireProvider(people)
     const window = windows.of(toNetwork(ip))
     const nowMs = nodeTime.wallMs()
     if (window.use(nowMs) <= signInsPerMinuteMax) return signIn
@@ -155,7 +155,7 @@ export function signInRoutes(
 }
 
 /** Throws NOT_FOUND without a provider. */
-function availableIn(people: People | undefined): SignIn {
+function requireProvider(people: People | undefined): SignIn {
   if (people?.signIn) return people.signIn
   throw new FlagsError('NOT_FOUND', 'People cannot sign in at this node: --sign-in-issuer is not set.')
 }
@@ -221,7 +221,7 @@ function logoutRoute(app: App, people: People | undefined): void {
         retryAfterSeconds: failed.secondsLeft(nowMs),
       })
     try {
-      await availableIn(people).endByProvider(token, request)
+      await requireProvider(people).endByProvider(token, request)
     } catch (error) {
       failed.use(nowMs)
       throw error

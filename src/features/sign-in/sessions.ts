@@ -25,11 +25,11 @@ export interface Sessions {
   /** Returns undefined for secrets that are no session. Throws UNAUTHENTICATED if the session has ended. */
   read(secret: string, nowMs: number): Session | undefined
   /** Returns the rights of a person who may still use the session. */
-  rightsOf(session: Session, nowMs: number): Rights | undefined
+  resolveRights(session: Session, nowMs: number): Rights | undefined
   /** Returns the id of the grant that decides the role. */
-  grantOf(session: Session): string | undefined
+  findGrantId(session: Session): string | undefined
   isEnded(session: Session): boolean
-  tokenOf(session: Session): string
+  issueToken(session: Session): string
 }
 
 /** The tolerated clock skew between the nodes and the provider, in milliseconds. */
@@ -44,20 +44,20 @@ export function createSessions({ grants, endedSessions }: AccessRights, seals: S
 
   const isOver = (session: Session, nowMs: number) => nowMs >= session.untilMs + clockDifferenceMs || isEnded(session)
 
-  function rightsOf(session: Session, nowMs: number): Rights | undefined {
-    return isOver(session, nowMs) ? undefined : grants.rightsOf(session.claims, session.issuer)
+  function resolveRights(session: Session, nowMs: number): Rights | undefined {
+    return isOver(session, nowMs) ? undefined : grants.resolveRights(session.claims, session.issuer)
   }
 
   return {
     isEnded,
-    rightsOf,
-    grantOf: ({ claims, issuer }) => grants.decisiveFor(claims, issuer),
-    tokenOf: (session) => prefix + seals.seal('session', session),
+    resolveRights,
+    findGrantId: ({ claims, issuer }) => grants.findStrongestGrantId(claims, issuer),
+    issueToken: (session) => prefix + seals.seal('session', session),
 
     read(secret, nowMs) {
       if (!secret.startsWith(prefix)) return undefined
       const session = seals.open('session', secret.slice(prefix.length)) as Session | undefined
-      if (!session || rightsOf(session, nowMs)) return session
+      if (!session || resolveRights(session, nowMs)) return session
       const message = isOver(session, nowMs)
         ? 'This session has ended. Sign in again.'
         : 'Your account has no access to this cluster. Ask an administrator.'
@@ -67,6 +67,6 @@ export function createSessions({ grants, endedSessions }: AccessRights, seals: S
 }
 
 /** Returns 16 hex digits that identify a subject or a session of an issuer. */
-export function digestOf(issuer: string, text: string): string {
+export function hashIdentifier(issuer: string, text: string): string {
   return createHash('sha256').update(`${issuer}\n${text}`).digest('hex').slice(0, 16)
 }

@@ -9,9 +9,9 @@ import { unrestricted } from '../../catalog/audit-log/permissions.ts'
 import type { Seals } from '../../http/access/seals.ts'
 import type { SignInSettings } from '../../http/transport/limits.ts'
 import type { AccessRights } from './access-rights.ts'
-import { describeClaims, nameOf, valuesOf } from './identity.ts'
+import { describeClaims, pickDisplayName, readClaimValues } from './identity.ts'
 import { type Identity, type Provider, provenSecondsMax, Rejection } from './provider.ts'
-import { digestOf, type Session, type Sessions } from './sessions.ts'
+import { hashIdentifier, type Session, type Sessions } from './sessions.ts'
 import type { VerifyToken } from './token-verifier.ts'
 
 /** A session for the client. */
@@ -92,7 +92,7 @@ export class SignIn {
     const verifier = randomBytes(32).toString('base64url')
     const nonce = randomBytes(16).toString('base64url')
     const state = seals.seal('state', { verifier, nonce, hash, untilMs: nodeTime.wallMs() + signInMs } satisfies State)
-    return provider.urlFor({ verifier, nonce, state }, prompt)
+    return provider.buildAuthorizationUrl({ verifier, nonce, state }, prompt)
   }
 
   /** `response` is the query of the URL to which the provider sent the browser. */
@@ -120,7 +120,7 @@ export class SignIn {
     try {
       const { claims, refreshToken: next = refreshToken } = await provider.refresh(refreshToken, subject)
       const identity = claims && { claims, refreshToken: next }
-      const renewed = identity ? this.#sessionOf(identity, session) : { ...session, untilMs: nowMs + sessionMs }
+      const renewed = identity ? this.#createSession(identity, session) : { ...session, untilMs: nowMs + sessionMs }
       return this.#signedIn(renewed, claims ?? {}, { refreshToken: next, subject, answeredMs: nodeTime.wallMs() })
     } catch (error) {
       if (!(error instanceof FlagsError) || error.code !== 'PROVIDER_UNAVAILABLE') return reject(error)
@@ -165,8 +165,8 @@ export class SignIn {
       throw isInvalid ? new FlagsError('MALFORMED', error.message) : error
     })
     const isLogout = isObject(events) && isObject(events['http://schemas.openid.net/event/backchannel-logout'])
-    const person = sub && personPrefix + digestOf(this.#issuer, sub)
-    const who = typeof sid === 'string' ? `sid:${digestOf(this.#issuer, sid)}` : person
+    const person = sub && personPrefix + hashIdentifier(this.#issuer, sub)
+    const who = typeof sid === 'string' ? `sid:${hashIdentifier(this.#issuer, sid)}` : person
     if (!isLogout || nonce !== undefined || !who) throw new FlagsError('MALFORMED', 'This is not a logout token.')
     // A repeated token writes nothing.
     if (rights.endedSessions.endedMs(who) >= iat * 1_000) return
@@ -178,23 +178,23 @@ export class SignIn {
 
   #welcome(identity: Identity): SignedIn {
     const { claims, refreshToken } = identity
-    const session = this.#sessionOf(identity)
+    const session = this.#createSession(identity)
     const renewal = refreshToken && { refreshToken, subject: String(claims.sub), answeredMs: nodeTime.wallMs() }
     const response = this.#signedIn(session, claims, renewal || undefined)
     this.#deps.logger.info({ person: session.id, name: session.name, role: response.role }, 'signed in')
     return response
   }
 
-  #sessionOf({ claims, refreshToken }: Identity, earlier?: Session): Session {
+  #createSession({ claims, refreshToken }: Identity, earlier?: Session): Session {
     const { rights, settings } = this.#deps
     const nowMs = nodeTime.wallMs()
     const statedMs = Number(claims.auth_time ?? claims.iat) * 1_000
     const providerSession =
-      typeof claims.sid === 'string' ? `sid:${digestOf(this.#issuer, claims.sid)}` : earlier?.providerSession
+      typeof claims.sid === 'string' ? `sid:${hashIdentifier(this.#issuer, claims.sid)}` : earlier?.providerSession
     return {
-      id: personPrefix + digestOf(this.#issuer, String(claims.sub)),
-      name: nameOf(claims),
-      claims: rights.grants.claimsIn((claim) => valuesOf(claims, claim)),
+      id: personPrefix + hashIdentifier(this.#issuer, String(claims.sub)),
+      name: pickDisplayName(claims),
+      claims: rights.grants.pickMatchingClaims((claim) => readClaimValues(claims, claim)),
       provenMs: earlier?.provenMs ?? (statedMs <= nowMs ? statedMs : nowMs),
       ...(providerSession && { providerSession }),
       untilMs: nowMs + (refreshToken === undefined ? settings.hours * hourMs : sessionMs),
@@ -207,13 +207,13 @@ export class SignIn {
     const session = { ...made, untilMs: Math.min(made.untilMs, made.provenMs + provenSecondsMax * 1_000) }
     if (sessions.isEnded(session))
       throw new FlagsError('UNAUTHENTICATED', 'Your sessions were ended. Sign in again, with your password.')
-    const rights = sessions.rightsOf(session, nodeTime.wallMs())
+    const rights = sessions.resolveRights(session, nodeTime.wallMs())
     if (!rights) {
       const message = `${session.name} has no access yet. An administrator can grant it, with flags-mesh people allow. Claims: ${describeClaims(claims)}`
       throw new FlagsError('FORBIDDEN', message)
     }
     return {
-      token: sessions.tokenOf(session),
+      token: sessions.issueToken(session),
       expiresInSeconds: Math.round((session.untilMs - nodeTime.wallMs()) / 1_000),
       ...(renewal && { renewal: seals.seal('renewal', { ...renewal, session } satisfies Renewal) }),
       name: session.name,

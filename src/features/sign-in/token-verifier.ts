@@ -1,6 +1,6 @@
 import type { JWTPayload, JWTVerifyGetKey } from 'jose'
 import { FlagsError } from '../../base/errors.ts'
-import { discover, issuerTimeoutMs, reasonOf } from './discover.ts'
+import { discover, explainFailure, issuerTimeoutMs } from './discover.ts'
 import { clockDifferenceMs } from './sessions.ts'
 
 /**
@@ -20,7 +20,7 @@ interface PublishedKeys {
 export function createTokenVerifier(): VerifyToken {
   const published = new Map<string, PublishedKeys>()
 
-  async function keysOf(issuer: string): Promise<PublishedKeys> {
+  async function loadKeys(issuer: string): Promise<PublishedKeys> {
     const known = published.get(issuer)
     if (known) return known
     const [client, { createRemoteJWKSet }] = await Promise.all([import('openid-client'), import('jose')])
@@ -36,10 +36,10 @@ export function createTokenVerifier(): VerifyToken {
     const unavailable = (error: Error) => {
       // The keys may have a new address.
       published.delete(issuer)
-      const message = `The keys of ${issuer} cannot be read: ${reasonOf(error)}. Try again.`
+      const message = `The keys of ${issuer} cannot be read: ${explainFailure(error)}. Try again.`
       return new FlagsError('PROVIDER_UNAVAILABLE', message, { retryAfterSeconds: 5 })
     }
-    const keys = await keysOf(issuer).catch((error: Error) => {
+    const keys = await loadKeys(issuer).catch((error: Error) => {
       throw unavailable(error)
     })
     const clockTolerance = clockDifferenceMs / 1_000

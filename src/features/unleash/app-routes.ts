@@ -9,7 +9,7 @@ import { vendorQuery } from '../../http/compat/scope-query.ts'
 import type { ClientRequest, ClientRoute } from '../../http/evaluation/client-route.ts'
 import { checkContext } from '../../http/evaluation/context.ts'
 import type { Query } from '../../http/query.ts'
-import { notesOf } from './model/feature-tags.ts'
+import { tagsToNotes } from './model/feature-tags.ts'
 import { resultOfEvaluation } from './model/variant-result.ts'
 
 /** Unleash Edge also offers the second path. */
@@ -32,8 +32,8 @@ export const unleashAppRoutes: readonly ClientRoute[] = frontendPrefixes.flatMap
         url: wantsAll ? `${prefix}/all` : prefix,
         config: frontendConfig,
         readQuery: withEnvironmentAsField,
-        contextOf: contextIn,
-        formatOf: (ruleset: Ruleset, request: ClientRequest) => formatFor(ruleset, request, wantsAll),
+        readContext,
+        selectFormat: (ruleset: Ruleset, request: ClientRequest) => selectFormat(ruleset, request, wantsAll),
       }
       return [
         { ...route, method: 'GET', schema: { querystring: vendorQuery } },
@@ -53,20 +53,20 @@ export function withEnvironmentAsField(query: Query): Query {
   return { ...others, 'properties[environment]': environment }
 }
 
-function formatFor(all: Ruleset, { caller, scope }: ClientRequest, wantsAll: boolean): EvaluatedDocument {
+function selectFormat(all: Ruleset, { caller, scope }: ClientRequest, wantsAll: boolean): EvaluatedDocument {
   const ruleset = rulesetFor(all, caller)
   return {
     name: wantsAll ? 'unleash all' : 'unleash enabled',
     ruleset,
-    textOf({ key }, evaluation) {
-      const toggle = toggleOf(key, evaluation, ruleset.flag(scope.namespace, key)?.tags)
+    serializeFlag({ key }, evaluation) {
+      const toggle = toToggle(key, evaluation, ruleset.flag(scope.namespace, key)?.tags)
       return toggle.enabled || wantsAll ? JSON.stringify(toggle) : undefined
     },
     envelope: ['{"toggles":[', ']}'],
   }
 }
 
-export function toggleOf(name: string, evaluation: Evaluation, tags: readonly string[] | undefined) {
+export function toToggle(name: string, evaluation: Evaluation, tags: readonly string[] | undefined) {
   const response = resultOfEvaluation(evaluation)
   const { enabled } = response
   const variant = response.enabled ? response.variant : undefined
@@ -77,24 +77,24 @@ export function toggleOf(name: string, evaluation: Evaluation, tags: readonly st
     feature_enabled: enabled,
     featureEnabled: enabled,
   }
-  return { name, enabled, variant: told, impressionData: notesOf(tags).impressionData }
+  return { name, enabled, variant: told, impressionData: tagsToNotes(tags).impressionData }
 }
 
 /** Reads the context from the query and the body. Throws MALFORMED. */
-export function contextIn(request: ClientRequest): EvaluationContext {
+export function readContext(request: ClientRequest): EvaluationContext {
   const { address, caller, scope, query } = request
   const sent = request.body as z.infer<typeof body>
-  const fields = fieldsIn(query as Query)
+  const fields = parseQueryFields(query as Query)
   fields.remoteAddress ??= address
   // As in Unleash, a key for an environment overrides this field of the query.
   if (caller?.environments) fields.environment = scope.environment
-  return checkContext(contextOf(Object.assign(fields, sent?.context ?? sent)))
+  return checkContext(convertContext(Object.assign(fields, sent?.context ?? sent)))
 }
 
 /**
  * Parses a query such as `userId=7&properties[plan]=pro` to the context of an SDK. Other parameters are attributes too.
  */
-function fieldsIn(query: Query): Record<string, unknown> {
+function parseQueryFields(query: Query): Record<string, unknown> {
   const fields: Record<string, unknown> = {}
   for (const parameter in query) {
     const name = /^properties\[(.+)\]$/.exec(parameter)?.[1] ?? parameter
@@ -105,7 +105,7 @@ function fieldsIn(query: Query): Record<string, unknown> {
 }
 
 /** Converts the context of an SDK: properties become attributes, and the user becomes the subject. */
-function contextOf(fields: Record<string, unknown>): EvaluationContext {
+function convertContext(fields: Record<string, unknown>): EvaluationContext {
   const { userId, properties } = fields
   const context: Record<string, unknown> = typeof properties === 'object' ? { ...properties } : {}
   for (const name in fields) {

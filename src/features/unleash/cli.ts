@@ -34,9 +34,9 @@ async function fetchFeatures(from: string, token: string, warn: (message: string
   const environments = response.status === 403 ? await server.ask('/api/admin/environments') : response
   if (!environments.ok) throw server.refusal('/api/client/features', response.status)
   const all = ((await environments.json()) as { environments: { name: string; enabled: boolean }[] }).environments
-  const namesOf = (isEnabled: boolean) => all.filter((one) => one.enabled === isEnabled).map(({ name }) => name)
-  const names = namesOf(true)
-  const disabled = namesOf(false)
+  const listNames = (isEnabled: boolean) => all.filter((one) => one.enabled === isEnabled).map(({ name }) => name)
+  const names = listNames(true)
+  const disabled = listNames(false)
   if (disabled.length > 0) warn(`the import lacks the disabled environments ${disabled.join(', ')}`)
   return { content: JSON.stringify(await exportAll(server, names)), contentType: 'application/json' }
 }

@@ -66,7 +66,7 @@ export function unleashClientRoutes(app: App, deps: UnleashClientDeps): void {
   const { budgets, catalog, meter, documents, logger, sdkUses, translations } = deps
   const withSegments = translations.in(unleashFormat)
   const inline = translations.in(inlineUnleashFormat)
-  const cacheFor = (headers: IncomingHttpHeaders) => (knowsSegments(headers) ? withSegments : inline)
+  const selectCache = (headers: IncomingHttpHeaders) => (knowsSegments(headers) ? withSegments : inline)
   const reportOmitted = omittedFlagsReporter(
     (fields) => logger.warn(fields, 'omitted flags that unleash SDKs do not support'),
     (scope) => sdkUses.note('unleash', scope),
@@ -77,7 +77,7 @@ export function unleashClientRoutes(app: App, deps: UnleashClientDeps): void {
     function poll(request: ClientRequest): ClientResponse | Later {
       const { scope, headers, caller, address: ip } = request
       const startedMs = performance.now()
-      const cache = cacheFor(headers)
+      const cache = selectCache(headers)
       const known = cache.known(scope)
       if (known && matchesIfNoneMatch(request, weakEtagOf(known.state))) return respond(request, known, null, startedMs)
       return async () => {

@@ -72,8 +72,8 @@ export function edgeRoutes(app: App, { node, callers }: Pick<RouteServices, 'cal
       const nowMs = nodeTime.wallMs()
       const tokens: z.infer<typeof edgeToken>[] = []
       for (const token of new Set(request.body.tokens)) {
-        const holder = callers ? holderOf(callers, token, nowMs, request) : anonymous
-        if (holder) tokens.push(tokenOf(token, holder))
+        const holder = callers ? findCaller(callers, token, nowMs, request) : anonymous
+        if (holder) tokens.push(toEdgeToken(token, holder))
       }
       return { tokens }
     },
@@ -84,7 +84,7 @@ export function edgeRoutes(app: App, { node, callers }: Pick<RouteServices, 'cal
  * Returns undefined for an unknown key, which counts as a guess as on all routes. Throws RATE_LIMITED after too many
  * guesses.
  */
-function holderOf(callers: Callers, token: string, nowMs: number, from: { readonly ip: string }): Caller | undefined {
+function findCaller(callers: Callers, token: string, nowMs: number, from: { readonly ip: string }): Caller | undefined {
   try {
     return callers.authenticate(token, nowMs, from).caller
   } catch (error) {
@@ -93,7 +93,7 @@ function holderOf(callers: Callers, token: string, nowMs: number, from: { readon
   }
 }
 
-function tokenOf(token: string, { role, browser, environments, namespaces }: Caller): z.infer<typeof edgeToken> {
+function toEdgeToken(token: string, { role, browser, environments, namespaces }: Caller): z.infer<typeof edgeToken> {
   const type = browser ? 'frontend' : role === 'admin' ? 'admin' : 'backend'
   return { token, type, environment: impliedName(environments), projects: [...(namespaces ?? ['*'])] }
 }

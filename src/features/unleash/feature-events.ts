@@ -15,17 +15,17 @@ interface Definition {
 
 /** Returns the response of `/features` in parts. */
 export function featuresParts(all: Features): Iterable<string> {
-  return listParts('"version":2', textsOf(all), all.segments.values())
+  return listParts('"version":2', serializeFeatures(all), all.segments.values())
 }
 
 /** Returns the response of `/delta` in parts. */
 export function* deltaParts(all: Features): Iterable<string> {
   yield '{"events":['
-  yield* listParts(hydration(), textsOf(all), all.segments.values())
+  yield* listParts(hydration(), serializeFeatures(all), all.segments.values())
   yield ']}'
 }
 
-function textsOf({ items }: Features): Iterable<string> {
+function serializeFeatures({ items }: Features): Iterable<string> {
   return items.values().map(serializeFeature)
 }
 
@@ -62,22 +62,22 @@ function eventId(): number {
  */
 export const frameSince = sharedFrames<ServerFeature>({
   *all(all, isFirst) {
-    const parts = inParts(definitionsOf(all), ({ text }) => text)
+    const parts = inParts(listDefinitions(all), ({ text }) => text)
     const first = parts.next().value ?? []
     const ofKind = (kind: Definition['kind']) => first.filter((one) => one.kind === kind).map(({ text }) => text)
     const greeting = [...listParts(hydration(), ofKind('feature'), ofKind('segment'))].join('')
-    yield frameOf(all, [greeting], isFirst ? 'unleash-connected' : undefined)
-    for (const part of parts) yield frameOf(all, part.map(update))
+    yield buildFrame(all, [greeting], isFirst ? 'unleash-connected' : undefined)
+    for (const part of parts) yield buildFrame(all, part.map(update))
   },
-  changed: (all, changes) => inParts(eventsOf(changes), (text) => text).map((part) => frameOf(all, part)),
+  changed: (all, changes) => inParts(listEvents(changes), (text) => text).map((part) => buildFrame(all, part)),
 })
 
-function frameOf({ state }: Features, events: readonly string[], name = 'unleash-updated'): string {
+function buildFrame({ state }: Features, events: readonly string[], name = 'unleash-updated'): string {
   return frameText(name, state, `{"events":[${events.join()}]}`)
 }
 
 /** Returns all features, each after the segments that it needs. */
-function* definitionsOf({ items, segments }: Features): Iterable<Definition> {
+function* listDefinitions({ items, segments }: Features): Iterable<Definition> {
   const sent = new Set<string>()
   for (const feature of items.values()) {
     for (const id of feature.segments.keys()) {
@@ -89,12 +89,12 @@ function* definitionsOf({ items, segments }: Features): Iterable<Definition> {
 }
 
 /** Splits a list into parts that fit one event each. */
-function* inParts<Item>(items: Iterable<Item>, textOf: (item: Item) => string): Generator<Item[], undefined> {
+function* inParts<Item>(items: Iterable<Item>, serialize: (item: Item) => string): Generator<Item[], undefined> {
   let part: Item[] = []
   let bytes: number = 0
   for (const item of items) {
     // Includes the event around the feature.
-    const itemBytes = Buffer.byteLength(textOf(item)) + 100
+    const itemBytes = Buffer.byteLength(serialize(item)) + 100
     if (part.length > 0 && bytes + itemBytes > unleashHydrationBytesMax) {
       yield part
       part = []
@@ -111,7 +111,7 @@ function update({ kind, text }: Definition): string {
 }
 
 /** Segments arrive before the features that need them, and leave after them. */
-function* eventsOf({ items, segments }: TranslationChanges<ServerFeature>): Iterable<string> {
+function* listEvents({ items, segments }: TranslationChanges<ServerFeature>): Iterable<string> {
   for (const text of segments.updated.values()) yield update({ kind: 'segment', text })
   for (const { text } of items.updated.values()) yield update({ kind: 'feature', text })
   for (const [featureName, { project }] of items.removed)

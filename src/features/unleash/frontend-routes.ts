@@ -10,7 +10,7 @@ import type { ClientServices } from '../../http/evaluation/client-route.ts'
 import { addClientRoutes, toClientRequest } from '../../http/evaluation/client-route.ts'
 import type { Query } from '../../http/query.ts'
 import type { App } from '../../http/types.ts'
-import { contextIn, frontendConfig, toggleOf, unleashAppRoutes, withEnvironmentAsField } from './app-routes.ts'
+import { frontendConfig, readContext, toToggle, unleashAppRoutes, withEnvironmentAsField } from './app-routes.ts'
 
 /** See `withEnvironmentAsField`. */
 export function readEnvironmentAsField(request: FastifyRequest, _reply: FastifyReply, done: () => void): void {
@@ -38,12 +38,12 @@ export function unleashFrontendRoutes(app: App, deps: ClientServices): void {
         meter.countMissing({ ...scope, key: name })
         throw flagNotFound(name)
       }
-      const context = contextIn(toClientRequest(request))
+      const context = readContext(toClientRequest(request))
       const nowMs = nodeTime.wallMs()
       anonymous.add(scope, toAnonymousCount(context), nowMs)
       const evaluation = flag.evaluate(context, nowMs)
       meter.count(flag, evaluation, { context, nowMs, ...askerOf(request) })
-      return reply.send(toggleOf(name, evaluation, ruleset.flag(scope.namespace, name)?.tags))
+      return reply.send(toToggle(name, evaluation, ruleset.flag(scope.namespace, name)?.tags))
     },
   })
 }

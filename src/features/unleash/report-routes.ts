@@ -78,7 +78,7 @@ export function unleashReportRoutes(app: App, { access, catalog, meter, onReport
 
   /** Counts disabled evaluations for the off variation, and enabled ones for their variations. */
   function count(scope: Scope, key: string, { yes = 0, no = 0, variants = {} }: Counts, userAgent?: string): void {
-    function* timesOf(values: Readonly<Record<string, Json>>): Generator<readonly [string, number]> {
+    function* countByVariation(values: Readonly<Record<string, Json>>): Generator<readonly [string, number]> {
       const responses = Object.entries(values).map(([name, value]) => [name, resultOfVariation(name, value)] as const)
       // Keyed by name, because an SDK can report any number of variants.
       const variations = new Map(
@@ -99,7 +99,7 @@ export function unleashReportRoutes(app: App, { access, catalog, meter, onReport
         Math.max(0, yes - named),
       ]
     }
-    countReported({ catalog, meter }, scope, { key, total: yes + no, timesOf }, userAgent)
+    countReported({ catalog, meter }, scope, { key, total: yes + no, countByVariation }, userAgent)
     countParents(scope, key, { yes, no }, userAgent, new Set([key]))
   }
 
@@ -121,8 +121,8 @@ export function unleashReportRoutes(app: App, { access, catalog, meter, onReport
       if (counted.has(flag)) continue
       counted.add(flag)
       const shares = variations.map((variation, i) => [variation, Math.floor((yes + i) / variations.length)] as const)
-      const timesOf = () => [...shares, ['', no] as const]
-      countReported({ catalog, meter }, scope, { key: flag, total: yes + no, timesOf }, userAgent)
+      const countByVariation = () => [...shares, ['', no] as const]
+      countReported({ catalog, meter }, scope, { key: flag, total: yes + no, countByVariation }, userAgent)
       countParents(scope, flag, { yes, no }, userAgent, counted)
     }
   }

@@ -21,7 +21,7 @@ export const unleashFormat: SdkFormat<ServerFeature> = {
   algorithms: ['unleash', 'unleashVariants'],
   translate(flag, scope, source) {
     const lists = new SharedLists(source.segmentKeys)
-    return serverFeatureOf(exportFeature(flag, scope, source, lists), lists.used)
+    return toServerFeature(exportFeature(flag, scope, source, lists), lists.used)
   },
   textOf: ({ text }) => text,
   segmentsOf: ({ segments }) => segments,
@@ -36,7 +36,7 @@ export const inlineUnleashFormat: SdkFormat<ServerFeature> = {
   ...unleashFormat,
   translate(flag, scope, source) {
     const lists = new SharedLists(source.segmentKeys)
-    const shared = serverFeatureOf(exportFeature(flag, scope, source, lists), lists.used)
+    const shared = toServerFeature(exportFeature(flag, scope, source, lists), lists.used)
     if (typeof shared === 'string' || lists.used.size === 0) return shared
     const feature = exportFeature(flag, scope, source) as ExportedFeature
     return { ...shared, inline: { feature, characters: shared.text.length + lists.copiedCharacters } }
@@ -54,7 +54,7 @@ export function serializeFeature({ text, inline }: ServerFeature): string {
   return inline ? JSON.stringify(inline.feature) : text
 }
 
-function serverFeatureOf(feature: ExportedFeature | string, segments: SegmentTexts): ServerFeature | string {
+function toServerFeature(feature: ExportedFeature | string, segments: SegmentTexts): ServerFeature | string {
   if (typeof feature === 'string') return feature
   return {
     text: JSON.stringify(feature),

@@ -5,8 +5,8 @@ import { abbreviateList } from '../../base/text/list-text.ts'
 import type { Permissions } from '../../catalog/audit-log/permissions.ts'
 import type { ResourceChange } from '../../catalog/model/resource-change.ts'
 import type { NodeServices } from '../../node/feature.ts'
-import { allUsage, flagName } from './model/all-usage.ts'
-import { flagUsage } from './model/flag-usage.ts'
+import { flagName, readAllUsage } from './model/all-usage.ts'
+import { readFlagUsage } from './model/flag-usage.ts'
 import type { Usage } from './model/usage.ts'
 import { listUncountedSdks } from './uncounted-sdks.ts'
 
@@ -29,7 +29,7 @@ export function* warnOfDeletions(
   if (deleted.length === 0) return []
   const now = deps.now()
   const names = new Set(deleted.map(({ namespace, key }) => flagName(namespace, key)))
-  const { flags } = yield* allUsage(deps.usage, now, {
+  const { flags } = yield* readAllUsage(deps.usage, now, {
     fromMs: now.wallMs - dayMs,
     hours: 0,
     wants: (cell) => names.has(flagName(cell.namespace, cell.flag)) && permissions.seesScope(cell),
@@ -73,7 +73,7 @@ function* describeUse(
     by: 'environment',
     environments,
   } as const
-  const { evaluations, counts, clients, services } = yield* flagUsage(usage, now(), query)
+  const { evaluations, counts, clients, services } = yield* readFlagUsage(usage, now(), query)
   const places = abbreviateList(
     counts.map(({ environment = '' }) => environment),
     detailedMax,

@@ -8,7 +8,7 @@ import { addStaleMetric } from './metrics.ts'
 import { Usage } from './model/usage.ts'
 import { usageReportsRoute } from './report-routes.ts'
 import { staleFlagsRoute, usageRoutes } from './routes.ts'
-import { staleReport } from './stale-report.ts'
+import { buildStaleReport } from './stale-report.ts'
 
 /** The default of `GET /reports/stale`. */
 const staleDays = 30
@@ -23,7 +23,7 @@ export interface UsageFeature extends Feature {
 /** Reports how often each flag is evaluated in the whole mesh, and which flags are stale. */
 export function usageFeature({ catalog, counters, counting, keyUses, now }: NodeServices): UsageFeature {
   const usage = new Usage(counters, counting.evaluations)
-  const staleFlags = async () => (await staleReport(catalog, usage, { days: staleDays, keyUses })).flags
+  const staleFlags = async () => (await buildStaleReport(catalog, usage, { days: staleDays, keyUses })).flags
   const deps = { catalog, keyUses, now, usage }
   return {
     counts: usage,

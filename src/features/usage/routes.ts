@@ -12,12 +12,12 @@ import { invalid, missing } from '../../http/openapi/operation.ts'
 import { instant, key, keyParams, namespace } from '../../http/schemas.ts'
 import type { RouteServices } from '../../http/services.ts'
 import type { App } from '../../http/types.ts'
-import { allUsage, hoursMax } from './model/all-usage.ts'
-import { environmentUsage } from './model/environment-usage.ts'
-import { flagUsage } from './model/flag-usage.ts'
+import { hoursMax, readAllUsage } from './model/all-usage.ts'
+import { readEnvironmentUsage } from './model/environment-usage.ts'
+import { readFlagUsage } from './model/flag-usage.ts'
 import type { Usage } from './model/usage.ts'
 import { allUsageResponse, environmentUsageResponse, flagUsageResponse, staleFlagsResponse } from './schemas.ts'
-import { staleReport } from './stale-report.ts'
+import { buildStaleReport } from './stale-report.ts'
 import { listUncountedSdks } from './uncounted-sdks.ts'
 
 const hourMs = 3_600_000
@@ -71,7 +71,7 @@ function environmentUsageRoute(app: App, { catalog: { ruleset }, usage }: UsageD
     },
     schema: { querystring: z.strictObject({ namespace, environment }) },
     async handler({ query, permissions }) {
-      const counts = await yieldEvery(environmentUsage(usage, nodeTime.now(), query.namespace))
+      const counts = await yieldEvery(readEnvironmentUsage(usage, nodeTime.now(), query.namespace))
       const created = ruleset.startingOff(query.namespace)
       const names = [defaultEnvironment, ...[...ruleset.others(query.namespace).environments.keys()].sort()]
       const seen = names.filter((name) => permissions.seesEnvironment(name) && (query.environment ?? name) === name)
@@ -114,7 +114,7 @@ function flagUsageRoute(app: App, { catalog: { ruleset }, keyUses, meter, usage 
         warnOfEnvironment(reply, meter, { namespace, environment }, ruleset.environment(namespace, environment))
       const query = { namespace, flag, fromMs, toMs, by, environments: environmentsAsked(request) }
       const { evaluations, isPartial, lastEvaluatedMs, counts, clients, services } = await yieldEvery(
-        flagUsage(usage, now, query),
+        readFlagUsage(usage, now, query),
       )
       const uncounted = listUncountedSdks(
         keyUses,
@@ -124,13 +124,13 @@ function flagUsageRoute(app: App, { catalog: { ruleset }, keyUses, meter, usage 
       return {
         namespace,
         key: flag,
-        from: timeOf(fromMs),
-        to: timeOf(toMs),
+        from: formatTime(fromMs),
+        to: formatTime(toMs),
         evaluations,
         partial: isPartial || undefined,
-        lastEvaluatedAt: timeOf(lastEvaluatedMs),
+        lastEvaluatedAt: formatTime(lastEvaluatedMs),
         counts: counts.map(({ fromMs: from, toMs: to, ...part }) =>
-          from === undefined || to === undefined ? part : { from: timeOf(from), to: timeOf(to), ...part },
+          from === undefined || to === undefined ? part : { from: formatTime(from), to: formatTime(to), ...part },
         ),
         clients,
         ...(uncounted.length > 0 && { uncounted }),
@@ -166,13 +166,13 @@ function allUsageRoute(app: App, { catalog: { ruleset }, keyUses, usage }: Usage
           (request.query.environment ?? cell.environment) === cell.environment &&
           request.permissions.seesScope(cell),
       }
-      const { isPartial, countedSinceMs, flags, missed } = await yieldEvery(allUsage(usage, now, query))
+      const { isPartial, countedSinceMs, flags, missed } = await yieldEvery(readAllUsage(usage, now, query))
       const uncounted = listUncountedSdks(keyUses, ruleset, query.wants)
       return {
-        from: timeOf(fromMs),
-        to: timeOf(now.wallMs),
+        from: formatTime(fromMs),
+        to: formatTime(now.wallMs),
         partial: isPartial || undefined,
-        countedSince: timeOf(countedSinceMs),
+        countedSince: formatTime(countedSinceMs),
         ...(uncounted.length > 0 && { uncounted }),
         flags: [...flags.values()]
           .filter(({ namespace, key }) => ruleset.flag(namespace, key) !== undefined)
@@ -180,13 +180,13 @@ function allUsageRoute(app: App, { catalog: { ruleset }, keyUses, usage }: Usage
             namespace,
             key,
             evaluations,
-            lastEvaluatedAt: timeOf(lastEvaluatedMs || null),
+            lastEvaluatedAt: formatTime(lastEvaluatedMs || null),
             hours,
           })),
         missing: missed
           .filter(({ namespace, key }) => ruleset.flag(namespace, key) === undefined)
           .sort((a, b) => b.count - a.count)
-          .map(({ lastAskedMs, ...one }) => ({ ...one, lastAskedAt: timeOf(lastAskedMs) })),
+          .map(({ lastAskedMs, ...one }) => ({ ...one, lastAskedAt: formatTime(lastAskedMs) })),
       }
     },
   })
@@ -198,9 +198,9 @@ function environmentsAsked(request: FastifyRequest): readonly string[] | undefin
   return environment === undefined ? request.permissions.environments : [environment]
 }
 
-function timeOf(ms: number): string
-function timeOf(ms: number | null): string | null
-function timeOf(ms: number | null): string | null {
+function formatTime(ms: number): string
+function formatTime(ms: number | null): string | null
+function formatTime(ms: number | null): string | null {
   return ms === null ? null : new Date(ms).toISOString()
 }
 
@@ -224,7 +224,7 @@ export function staleFlagsRoute(app: App, { catalog, usage, keyUses }: UsageDeps
     schema: { querystring: staleQuery },
     async handler(request) {
       const { namespace, days } = request.query
-      const report = await staleReport(catalog, usage, {
+      const report = await buildStaleReport(catalog, usage, {
         namespaces: request.permissions.namespacesAsked(namespace),
         days,
         keyUses,

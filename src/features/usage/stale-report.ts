@@ -8,10 +8,10 @@ import type { Flag } from '../../evaluation/model/model.ts'
 import { collectFlagReferences, collectSegmentReferences, findReachable } from '../../evaluation/model/references.ts'
 import type { Ruleset } from '../../evaluation/ruleset/ruleset.ts'
 import type { FlagTotals } from './model/all-usage.ts'
-import { type AllUsage, allUsage, flagName } from './model/all-usage.ts'
-import { clientsOf } from './model/clients.ts'
-import { decidingEnvironments, releasedVariation } from './model/finished-flags.ts'
-import { soleVariation, staleReasons } from './model/stale-flags.ts'
+import { type AllUsage, flagName, readAllUsage } from './model/all-usage.ts'
+import { parseClients } from './model/clients.ts'
+import { findReleasedVariation, pickDecidingEnvironments } from './model/finished-flags.ts'
+import { findSoleVariation, findStaleReasons } from './model/stale-flags.ts'
 import type { Usage } from './model/usage.ts'
 import { listUncountedSdks } from './uncounted-sdks.ts'
 
@@ -31,24 +31,24 @@ interface StaleQuery {
  * Returns the response of `GET /reports/stale`: the flags that no longer decide anything, and what still uses each of
  * them.
  */
-export async function staleReport(
+export async function buildStaleReport(
   catalog: Catalog,
   usage: Usage,
   { namespaces = catalog.ruleset.namespaces(), days, keyUses }: StaleQuery,
 ) {
   const now = nodeTime.now()
   const wants = ({ namespace }: { readonly namespace: string }) => namespaces.includes(namespace)
-  const usageIn = (period: number) =>
-    yieldEvery(allUsage(usage, now, { fromMs: now.wallMs - period * dayMs, hours: 0, wants }))
-  const used = await usageIn(days)
-  const recent = days === recentDays ? used : await usageIn(recentDays)
-  const flags: NonNullable<ReturnType<Judge['stale']>>[] = []
-  const finished: NonNullable<ReturnType<Judge['finished']>>[] = []
+  const readUsage = (period: number) =>
+    yieldEvery(readAllUsage(usage, now, { fromMs: now.wallMs - period * dayMs, hours: 0, wants }))
+  const used = await readUsage(days)
+  const recent = days === recentDays ? used : await readUsage(recentDays)
+  const flags: NonNullable<ReturnType<StaleChecker['stale']>>[] = []
+  const finished: NonNullable<ReturnType<StaleChecker['finished']>>[] = []
   for (const namespace of namespaces) {
     const uncounted = keyUses
       ? listUncountedSdks(keyUses, catalog.ruleset, (scope) => scope.namespace === namespace)
       : []
-    const judge = judgeIn(catalog, namespace, { used, recent, uncounted, days, nowMs: now.wallMs })
+    const judge = createStaleChecker(catalog, namespace, { used, recent, uncounted, days, nowMs: now.wallMs })
     await forEachYielding(catalog.ruleset.flags(namespace), (flag) => {
       const [stale, released] = [judge.stale(flag), judge.finished(flag)]
       if (stale) flags.push(stale)
@@ -64,7 +64,7 @@ export async function staleReport(
   }
 }
 
-interface Judgement {
+interface UsageWindows {
   readonly used: AllUsage
   readonly recent: AllUsage
   readonly uncounted: readonly string[]
@@ -72,23 +72,27 @@ interface Judgement {
   readonly nowMs: number
 }
 
-type Judge = ReturnType<typeof judgeIn>
+type StaleChecker = ReturnType<typeof createStaleChecker>
 
 /** Returns functions that return the entry of a stale or finished flag, and undefined for others. */
-function judgeIn({ ruleset }: Catalog, namespace: string, { used, recent, uncounted, days, nowMs }: Judgement) {
-  const environments = decidingEnvironments([...ruleset.others(namespace).environments.keys()])
+function createStaleChecker(
+  { ruleset }: Catalog,
+  namespace: string,
+  { used, recent, uncounted, days, nowMs }: UsageWindows,
+) {
+  const environments = pickDecidingEnvironments([...ruleset.others(namespace).environments.keys()])
   let namedBy: ReturnType<typeof indexDependents> | undefined
 
   /** Missing counts prove nothing, so the flag must have been observed for the whole period. */
   function isUnused(flag: Flag): boolean {
-    return staleReasons(agingOf(flag), recent, recentDays * dayMs, nowMs).includes('unused')
+    return findStaleReasons(toAgingFlag(flag), recent, recentDays * dayMs, nowMs).includes('unused')
   }
 
-  function entryOf(flag: Flag, totals: FlagTotals | undefined) {
+  function buildEntry(flag: Flag, totals: FlagTotals | undefined) {
     const { key, owner, lifecycle, expectedUntil } = flag
     namedBy ??= indexDependents(ruleset, namespace)
     const { flags = [], segments = [] } = namedBy.get(key) ?? {}
-    const { clients, services } = clientsOf(totals?.clients ?? [])
+    const { clients, services } = parseClients(totals?.clients ?? [])
     const lastEvaluatedAt = totals?.lastEvaluatedMs ? new Date(totals.lastEvaluatedMs).toISOString() : null
     const blockedBy = {
       flags,
@@ -112,36 +116,38 @@ function judgeIn({ ruleset }: Catalog, namespace: string, { used, recent, uncoun
 
   return {
     stale(flag: Flag) {
-      const aging = { ...agingOf(flag), released: releasedVariation(flag, environments, nowMs) }
-      const reasons = staleReasons(aging, used, days * dayMs, nowMs).filter(
+      const aging = { ...toAgingFlag(flag), released: findReleasedVariation(flag, environments, nowMs) }
+      const reasons = findStaleReasons(aging, used, days * dayMs, nowMs).filter(
         (reason) => reason !== 'oneSided' || !willChange(ruleset, flag, nowMs),
       )
       if (reasons.length === 0) return undefined
       const totals = used.flags.get(flagName(namespace, flag.key))
       return {
-        ...entryOf(flag, totals),
+        ...buildEntry(flag, totals),
         reasons,
-        ...(reasons.includes('oneSided') && { variation: soleVariation(aging, totals) }),
+        ...(reasons.includes('oneSided') && { variation: findSoleVariation(aging, totals) }),
       }
     },
     finished(flag: Flag) {
-      const variation = releasedVariation(flag, environments, nowMs)
+      const variation = findReleasedVariation(flag, environments, nowMs)
       if (variation === undefined) return undefined
-      return { ...entryOf(flag, recent.flags.get(flagName(namespace, flag.key))), variation }
+      return { ...buildEntry(flag, recent.flags.get(flagName(namespace, flag.key))), variation }
     },
   }
 }
 
 /** True if time alone will change the flag or anything that it refers to. The flag will then return other values. */
 function willChange({ flag, segment }: Ruleset, { namespace, key }: Flag, nowMs: number): boolean {
-  const referencesOf = (name: string) => {
+  const findReferences = (name: string) => {
     const definition = flag(namespace, name)
     return definition
       ? [definition, ...Object.values(definition.environments ?? {})].map((one) => collectFlagReferences(one))
       : []
   }
-  const flags = findReachable([key], (name) => referencesOf(name).flatMap((references) => [...references.flags.keys()]))
-  const named = [...flags].flatMap((name) => referencesOf(name).flatMap(({ segments }) => [...segments.keys()]))
+  const flags = findReachable([key], (name) =>
+    findReferences(name).flatMap((references) => [...references.flags.keys()]),
+  )
+  const named = [...flags].flatMap((name) => findReferences(name).flatMap(({ segments }) => [...segments.keys()]))
   const segments = findReachable(named, (name) => {
     const definition = segment(namespace, name)
     return definition ? collectSegmentReferences(definition).segments.keys() : []
@@ -152,7 +158,13 @@ function willChange({ flag, segment }: Ruleset, { namespace, key }: Flag, nowMs:
   )
 }
 
-function agingOf({ namespace, key, createdAt, lifecycle, expectedUntil }: Flag): Parameters<typeof staleReasons>[0] {
+function toAgingFlag({
+  namespace,
+  key,
+  createdAt,
+  lifecycle,
+  expectedUntil,
+}: Flag): Parameters<typeof findStaleReasons>[0] {
   return {
     namespace,
     key,

@@ -11,7 +11,7 @@ import { requireConfirmation } from '../../cli/input/confirm.ts'
 import { formatTable } from '../../cli/output/table.ts'
 import type { FlagDefinition, SegmentDefinition } from '../../evaluation/model/model.ts'
 import type { OpenProposal } from './model/find-user.ts'
-import { canMeanUser, type Place, placesInProposal, type User, withoutUser } from './model/find-user.ts'
+import { canMeanUser, findUserInProposal, type Place, type User, withoutUser } from './model/find-user.ts'
 import type { Removal } from './schemas.ts'
 
 interface UserOptions {
@@ -41,17 +41,17 @@ export function addUserCommand(program: Command, start: Start): void {
     start(async (session, id: string, { remove, attribute, yes, reason }: UserOptions) => {
       const { api, namespace, print, terminal } = session
       const user = { id, attributes: attribute?.flatMap(parseList) }
-      const places = await placesOf(session, user)
+      const places = await findMentions(session, user)
       const removable = places.filter(({ isRemovable }) => isRemovable)
       if (!remove || removable.length === 0) {
         const isLeft = remove && places.length > 0
         const searched = places.length === 0 ? await describeSearch(session, { covers: 'namespaces' }) : ''
         await print({ places }, () =>
-          isLeft ? `Nothing was removed. ${byHand(id, places)}` : tableOf(id, places) + searched,
+          isLeft ? `Nothing was removed. ${byHand(id, places)}` : formatMentions(id, places) + searched,
         )
         return checkRemoved(user, remove ? places : [])
       }
-      terminal.err(tableOf(id, removable))
+      terminal.err(formatMentions(id, removable))
       await requireConfirmation(`Remove ${id} from these places?`, terminal, yes)
       const request = { path: '/users/remove', query: { namespace, reason }, body: JSON.stringify(user) }
       const { removed, left } = (await api.request({ method: 'POST', ...request })) as Removal
@@ -69,7 +69,7 @@ function checkRemoved(user: User, left: readonly Place[]): void {
 }
 
 /** Searches the export and the proposals, so that a read-only key is enough. */
-async function placesOf({ api, namespace }: Session, user: User): Promise<readonly Place[]> {
+async function findMentions({ api, namespace }: Session, user: User): Promise<readonly Place[]> {
   const { flags, segments } = (await api.request({ method: 'GET', path: '/export', query: { namespace } })) as {
     readonly flags: readonly FlagDefinition[]
     readonly segments: readonly SegmentDefinition[]
@@ -80,7 +80,7 @@ async function placesOf({ api, namespace }: Session, user: User): Promise<readon
   const open = await readAvailable<{ readonly proposals: readonly OpenProposal[] }>(api, '/proposals', { namespace })
   for (const { id } of open?.proposals ?? []) {
     const proposal = await readAvailable<OpenProposal>(api, buildApiPath('proposals', id), {})
-    if (proposal) places.push(...placesInProposal(user, proposal))
+    if (proposal) places.push(...findUserInProposal(user, proposal))
   }
   return places
 }
@@ -92,10 +92,10 @@ function byHand(id: string, places: readonly Place[]): string {
   const access = places.some(({ isReadOnly }) => isReadOnly)
     ? 'Where you only have read access, ask someone who can write to run this command.\n'
     : ''
-  return `Change these places by hand${withdraw}:\n${tableOf(id, places)}${advice}${access}`
+  return `Change these places by hand${withdraw}:\n${formatMentions(id, places)}${advice}${access}`
 }
 
-function tableOf(id: string, places: readonly Place[]): string {
+function formatMentions(id: string, places: readonly Place[]): string {
   if (places.length === 0) return `No flag or segment names ${id}.\n`
   return formatTable([
     ['KIND', 'NAMESPACE', 'KEY', 'PLACE', 'ATTRIBUTE'],

@@ -14,7 +14,7 @@ import type { RouteServices } from '../../http/services.ts'
 import type { App } from '../../http/types.ts'
 import { sendChanges } from '../../http/writes/writing.ts'
 import type { OpenProposal, User } from './model/find-user.ts'
-import { type Place, placesInProposal, withoutUser } from './model/find-user.ts'
+import { findUserInProposal, type Place, withoutUser } from './model/find-user.ts'
 import { removalResponse } from './schemas.ts'
 
 const removalQuery = z.strictObject({
@@ -65,7 +65,7 @@ export function removalRoute(
       /** The places in each flag and segment, as last seen. */
       const found = new Map<Revision, readonly Place[]>()
 
-      function revisionOf(kind: Revision['kind'], { namespace, key }: Flag | Segment): Revision {
+      function buildRevision(kind: Revision['kind'], { namespace, key }: Flag | Segment): Revision {
         const revision: Revision = {
           kind,
           namespace,
@@ -90,7 +90,7 @@ export function removalRoute(
         const all = listResources(ruleset, permissions.namespacesAsked(query.namespace))
         const revisions: Revision[] = []
         await forEachYielding(all, ([kind, resource]) => {
-          const revision = revisionOf(kind, resource)
+          const revision = buildRevision(kind, resource)
           if (revision.revise(withoutProvenance(resource))) revisions.push(revision)
         })
         return catalog.applyBatch(revisions, { ...options, change: 'updated', getIntent: () => ({ named: 'user' }) })
@@ -109,7 +109,7 @@ export function removalRoute(
             before: readable.flag(before ?? {}),
             after: readable.flag(after ?? {}),
           }))
-        places.push(...placesInProposal(user, { id, changes: seen }))
+        places.push(...findUserInProposal(user, { id, changes: seen }))
       })
       const { warnings, approvals } = written.value
       const [removed, left] = [true, false].map((wanted) => places.filter(({ isRemovable }) => isRemovable === wanted))

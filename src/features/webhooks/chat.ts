@@ -47,10 +47,10 @@ const screens: Readonly<Record<string, string>> = { flag: 'flags', segment: 'seg
  * Formats an event's body. `pageUrl` is the dashboard's address, for links. In chat formats, user input cannot start a
  * line or inject markup such as a link or `<!channel>`.
  */
-export function bodyFor(format: WebhookFormat, body: string, pageUrl: string | null): string {
+export function formatBody(format: WebhookFormat, body: string, pageUrl: string | null): string {
   if (format === 'event') return body
   const news = JSON.parse(body) as News
-  return JSON.stringify((format === 'slack' ? forSlack : forTeams)(textOf(linesOf(news)), linkTo(news, pageUrl)))
+  return JSON.stringify((format === 'slack' ? forSlack : forTeams)(joinLines(formatLines(news)), linkTo(news, pageUrl)))
 }
 
 /** True for an event that stops a rollout or turns a flag off. */
@@ -60,8 +60,8 @@ export function isUrgent(body: string): boolean {
   return data.changes?.some((line) => /^(?:held |turned off )|^\S*enabled: \w+ -> false$/.test(line)) === true
 }
 
-/** Returns one body for `bodyFor` that lists the newest writes of several events, each in one line. */
-export function summaryOf(bodies: readonly string[]): string {
+/** Returns one body for `formatBody` that lists the newest writes of several events, each in one line. */
+export function summarizeEvents(bodies: readonly string[]): string {
   const events = bodies.map((body) => JSON.parse(body) as News)
   // The events of one write share their version.
   const writes = [...Map.groupBy(events, ({ type, data }) => data.version ?? type).values()]
@@ -73,7 +73,7 @@ export function summaryOf(bodies: readonly string[]): string {
 
 /** Describes the first event of a write, and names the others. */
 function writeLine([first, ...others]: readonly News[]): string {
-  const [head = '', ...details] = first ? linesOf(first) : []
+  const [head = '', ...details] = first ? formatLines(first) : []
   const keys = others.map(({ data }) => data.key ?? '')
   const also = keys.length > 0 ? `, with ${keys.length} more: ${abbreviateList(keys, keysMax)}` : ''
   return [head + also, ...details.map((line) => line.replace(/^• /, ''))].join('; ')
@@ -99,7 +99,7 @@ function forTeams(text: string, link: string | undefined): object {
   return { type: 'message', attachments: [{ contentType: 'application/vnd.microsoft.card.adaptive', content }] }
 }
 
-function linesOf(news: News): readonly string[] {
+function formatLines(news: News): readonly string[] {
   const { type, data } = news
   if (type === summaryType) return data.lines ?? []
   if (data.key === undefined) return ['This is a test message from Flags.']
@@ -132,7 +132,7 @@ function headline({ type, data }: News): string {
   return type === 'protection.overridden' ? `Without approval: ${deed}` : deed
 }
 
-function textOf(lines: readonly string[]): string {
+function joinLines(lines: readonly string[]): string {
   return shorten(lines.map(printable).join('\n'), textCharactersMax)
 }
 

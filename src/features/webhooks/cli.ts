@@ -4,7 +4,7 @@ import { buildApiPath } from '../../cli/connection/api-client.ts'
 import { addConnectionOptions, type Session, type Start } from '../../cli/connection/session.ts'
 import { formatList } from '../../cli/output/table.ts'
 import { describeScope } from './model/describe-scope.ts'
-import type { DeliveriesResponse, ListedWebhook, MadeWebhook, SendResponse } from './schemas.ts'
+import type { CreatedWebhook, DeliveriesResponse, ListedWebhook, SendResponse } from './schemas.ts'
 import { webhookFormats } from './webhook-format.ts'
 import { webhookEvents, withoutSecrets } from './webhooks.ts'
 
@@ -33,7 +33,7 @@ export function addWebhookCommands(program: Command, start: Start): void {
         readonly hooks: readonly ListedWebhook[]
       }
       const shown = hooks.map((webhook) => ({ ...webhook, url: withoutSecrets(webhook.url) }))
-      await print({ hooks: shown }, () => tableOf(shown))
+      await print({ hooks: shown }, () => formatWebhooks(shown))
     }),
   )
 
@@ -58,7 +58,7 @@ export function addWebhookCommands(program: Command, start: Start): void {
         path: '/hooks',
         body: JSON.stringify({ url, events: event, format, namespaces, environments }),
       })
-      const { id, secret } = response as MadeWebhook
+      const { id, secret } = response as CreatedWebhook
       // The secret goes to `out` alone, so that `> secret.txt` keeps it.
       await print(response, () => {
         terminal.err(
@@ -114,11 +114,11 @@ async function sendTo({ api, print }: Session, path: string): Promise<void> {
   if (!delivered) throw new CommandError(response)
 }
 
-function stateOf(last: ListedWebhook['lastDelivery']): string {
+function describeLastDelivery(last: ListedWebhook['lastDelivery']): string {
   return last?.delivered === false ? `failing: ${last.answer}` : 'active'
 }
 
-function tableOf(webhooks: readonly ListedWebhook[]): string {
+function formatWebhooks(webhooks: readonly ListedWebhook[]): string {
   return formatList(
     [
       ['ID', 'URL', 'EVENTS', 'STATE', 'CREATED', 'BY'],
@@ -126,7 +126,7 @@ function tableOf(webhooks: readonly ListedWebhook[]): string {
         id,
         url,
         events.join() + describeScope(scope),
-        disabledAt === undefined ? stateOf(lastDelivery) : 'disabled by the receiver',
+        disabledAt === undefined ? describeLastDelivery(lastDelivery) : 'disabled by the receiver',
         createdAt,
         createdBy,
       ]),

@@ -7,20 +7,20 @@ import { staggerMs } from '../../base/stagger-ms.ts'
 import type { LogEntry } from '../../catalog/audit-log/log-entry.ts'
 import { withScheduled } from '../../catalog/audit-log/scheduled-entries.ts'
 import type { Catalog } from '../../catalog/ports.ts'
-import { summaryOf } from './chat.ts'
-import { chatTurn } from './chat-turn.ts'
+import { summarizeEvents } from './chat.ts'
+import { pickChatBatch } from './chat-turn.ts'
 import type { DeliveryMarks } from './delivery-marks.ts'
-import { bodyOf, type News, signedMessage } from './message.ts'
+import { buildEventBody, signMessage, type WebhookNotification } from './message.ts'
 import { Outages } from './outages.ts'
-import { post, resultOf } from './post.ts'
+import { post, toTestResult } from './post.ts'
 import { overlaps } from './webhook-scope.ts'
 import type { Webhooks } from './webhooks.ts'
 import {
+  matchWebhookEvent,
   type StoredWebhook,
   type Webhook,
   type WebhookEvent,
   type WebhookTest,
-  webhookEventOf,
   withoutSecrets,
 } from './webhooks.ts'
 
@@ -143,17 +143,22 @@ export class Deliveries {
   }
 
   #findEvent(webhook: Webhook, entry: LogEntry): WebhookEvent | undefined {
-    const type = webhookEventOf(webhook, entry)
+    const type = matchWebhookEvent(webhook, entry)
     return type && (this.#deps.isInScope?.(webhook, entry) ?? true) ? type : undefined
   }
 
   *#createBody(type: WebhookEvent, entry: LogEntry): Steps<string> {
     const { log, describeImpact } = this.#deps
-    return bodyOf(type, entry, yield* log.readDefinitions(entry), describeImpact && (yield* describeImpact(entry)))
+    return buildEventBody(
+      type,
+      entry,
+      yield* log.readDefinitions(entry),
+      describeImpact && (yield* describeImpact(entry)),
+    )
   }
 
   /** True if a webhook wants this entry and no node has delivered it. */
-  isWaitingFor(entry: LogEntry): boolean {
+  isUndelivered(entry: LogEntry): boolean {
     const { hooks, marks } = this.#deps
     return hooks
       .list()
@@ -161,7 +166,7 @@ export class Deliveries {
   }
 
   /** Queues a message, unless it is older than the webhook or was delivered. */
-  tell(webhook: Webhook, { id, at, body, scope }: News, restMs = 0): void {
+  tell(webhook: Webhook, { id, at, body, scope }: WebhookNotification, restMs = 0): void {
     if (!overlaps(webhook, scope)) return
     if (at < webhook.createdAt || webhook.disabledAt !== undefined || this.#deps.marks.isDone(webhook.id, id)) return
     if (Date.parse(at) <= (this.#deps.backupWallMs?.() ?? 0)) return
@@ -211,7 +216,7 @@ export class Deliveries {
     }
     // A chat gets one message in each round.
     const chat = dueInChat.length > 0 && hooks.find(id)
-    if (chat) await send(chat, chatTurn(dueInChat))
+    if (chat) await send(chat, pickChatBatch(dueInChat))
     marks.publishFinished(id)
     if (queue.size > 0) return
     this.#waiting.delete(id)
@@ -228,16 +233,21 @@ export class Deliveries {
     const key = marks.recent(stored.hook.id).find((one) => one.id === id)?.key
     const { entries } = key === undefined ? { entries: [] } : log.query({ key, limit: pageEntriesMax })
     const entry = withScheduled(entries, nodeTime.wallMs(), true).find((one) => one.id === id)
-    const type = entry && webhookEventOf(stored.hook, entry)
+    const type = entry && matchWebhookEvent(stored.hook, entry)
     if (!type) return undefined
     const body = await yieldEvery(this.#createBody(type, entry))
-    const message = signedMessage(stored, { entryId: id, body, pageUrl }, nodeTime.wallMs())
+    const message = signMessage(stored, { entryId: id, body, pageUrl }, nodeTime.wallMs())
     const response = await post(message, allowPrivate).catch((error: Error) => error)
-    const result = resultOf(response)
+    const result = toTestResult(response)
     const { delivered } = result
     this.#wake()
     const said = response instanceof Error ? response.message : String(response.status)
-    marks.attempted(stored.hook.id, { ...listedOf(id, body), at: instant(nodeTime.wallMs()), delivered, answer: said })
+    marks.attempted(stored.hook.id, {
+      ...toListItem(id, body),
+      at: instant(nodeTime.wallMs()),
+      delivered,
+      answer: said,
+    })
     if (delivered) {
       marks.finish(stored.hook.id, id)
       marks.publishFinished(stored.hook.id)
@@ -270,9 +280,9 @@ export class Deliveries {
     const { hooks, logger, allowPrivate, pageUrl, marks } = this.#deps
     const hook = stored.hook.id
     const { id, body: last } = deliveries.at(-1) as Delivery
-    const body = deliveries.length === 1 ? last : summaryOf(deliveries.map((delivery) => delivery.body))
-    const message = signedMessage(stored, { entryId: id, body, pageUrl }, nodeTime.wallMs())
-    const summary = listedOf(id, last)
+    const body = deliveries.length === 1 ? last : summarizeEvents(deliveries.map((delivery) => delivery.body))
+    const message = signMessage(stored, { entryId: id, body, pageUrl }, nodeTime.wallMs())
+    const summary = toListItem(id, last)
     const result = await post(message, allowPrivate).catch((error: Error) => error)
     const [status, requestedMs] = result instanceof Error ? [0, 0] : [result.status, result.retryAfterMs]
     const pauseMs = Math.min(requestedMs, pauseMsMax)
@@ -318,7 +328,7 @@ export class Deliveries {
 }
 
 /** Returns what the list of messages shows. */
-function listedOf(id: string, body: string): { readonly id: string; readonly type: string; readonly key?: string } {
+function toListItem(id: string, body: string): { readonly id: string; readonly type: string; readonly key?: string } {
   const { type, data } = JSON.parse(body) as { type: string; data: { key?: string } }
   return { id, type, ...(data.key !== undefined && { key: data.key }) }
 }

@@ -131,9 +131,9 @@ export class DeliveryMarks {
     else if (value === null) this.#done.get(webhook)?.delete(key)
     if (value === null || run === this.#run) return
     if (page === lastPage) this.#noteLast(webhook, readJson(value))
-    else if (page === recentPage) this.#recentOf(webhook).set(run, deliveriesIn(readJson(value)))
+    else if (page === recentPage) this.#getRecent(webhook).set(run, parseDeliveries(readJson(value)))
     else if (page === undefined) this.#heardMs.set(webhook, this.#deps.monotonicMs())
-    else this.#pagesOf(webhook).set(key, new Set(readIds(value)))
+    else this.#getPages(webhook).set(key, new Set(readIds(value)))
   }
 
   /** Publishes in another run from now on. The messages of the earlier one stay finished. */
@@ -147,7 +147,7 @@ export class DeliveryMarks {
 
   isDone(webhook: string, message: string): boolean {
     const id = message.slice(0, idDigits)
-    for (const ids of this.#pagesOf(webhook).values()) if (ids.has(id)) return true
+    for (const ids of this.#getPages(webhook).values()) if (ids.has(id)) return true
     return false
   }
 
@@ -156,9 +156,9 @@ export class DeliveryMarks {
     const count = this.#counts.get(webhook) ?? 0
     this.#counts.set(webhook, count + 1)
     const page = Math.floor(count / pageSize) % pagesMax
-    const key = this.#keyOf(`${webhook}.${page}`)
-    const ids = (count % pageSize > 0 && this.#pagesOf(webhook).get(key)) || new Set<string>()
-    this.#pagesOf(webhook).set(key, ids.add(message.slice(0, idDigits)))
+    const key = this.#toCounterKey(`${webhook}.${page}`)
+    const ids = (count % pageSize > 0 && this.#getPages(webhook).get(key)) || new Set<string>()
+    this.#getPages(webhook).set(key, ids.add(message.slice(0, idDigits)))
     const unpublished = this.#unpublishedPages.get(webhook) ?? { keys: new Set(), sinceMs: this.#deps.monotonicMs() }
     this.#unpublishedPages.set(webhook, unpublished)
     unpublished.keys.add(key)
@@ -167,7 +167,7 @@ export class DeliveryMarks {
 
   /** Publishes which messages are finished. Call it after the last of several. */
   publishFinished(webhook: string): void {
-    const pages = this.#pagesOf(webhook)
+    const pages = this.#getPages(webhook)
     const keys = [...(this.#unpublishedPages.get(webhook)?.keys ?? [])]
     this.#unpublishedPages.delete(webhook)
     for (const key of keys) this.#publish(key, writeJson([...(pages.get(key) ?? [])]))
@@ -178,25 +178,25 @@ export class DeliveryMarks {
     const { id, type: _t, key: _k, ...attempt } = delivery
     const before = this.#last.get(webhook)
     this.#last.set(webhook, attempt)
-    const recent = this.#recentOf(webhook)
+    const recent = this.#getRecent(webhook)
     const others = (recent.get(this.#run) ?? []).filter((one) => one.id !== id)
     recent.set(this.#run, [delivery, ...others].slice(0, recentMax))
     this.#unpublished.add(webhook)
     const isKnown = before?.delivered && attempt.delivered && msBetween(before, attempt) < busyMs
     if (isKnown) return
-    this.#publish(this.#keyOf(`${webhook}.${lastPage}`), writeJson(attempt))
+    this.#publish(this.#toCounterKey(`${webhook}.${lastPage}`), writeJson(attempt))
     this.settled(webhook)
   }
 
   /** Publishes the last messages to the other nodes. Call it when no message waits. */
   settled(webhook: string): void {
     if (!this.#unpublished.delete(webhook)) return
-    this.#publish(this.#keyOf(`${webhook}.${recentPage}`), writeJson(this.#recentOf(webhook).get(this.#run)))
+    this.#publish(this.#toCounterKey(`${webhook}.${recentPage}`), writeJson(this.#getRecent(webhook).get(this.#run)))
   }
 
   /** Returns the last messages of a webhook by all nodes, each with its last attempt, newest first. */
   recent(webhook: string): readonly Delivery[] {
-    const all = [...this.#recentOf(webhook).values()].flat().sort((a, b) => b.at.localeCompare(a.at))
+    const all = [...this.#getRecent(webhook).values()].flat().sort((a, b) => b.at.localeCompare(a.at))
     const seen = new Set<string>()
     return all.filter(({ id }) => !seen.has(id) && seen.add(id)).slice(0, recentMax)
   }
@@ -216,7 +216,7 @@ export class DeliveryMarks {
     if (nowMs - saidMs > busyMs && nowMs - heardMs <= busyMs) return false
     if (nowMs - saidMs > busyMs / 3) {
       this.#saidMs.set(webhook, nowMs)
-      this.#deps.publish([{ key: this.#keyOf(webhook), value: writeJson(++this.#beats) }])
+      this.#deps.publish([{ key: this.#toCounterKey(webhook), value: writeJson(++this.#beats) }])
     }
     return true
   }
@@ -227,19 +227,19 @@ export class DeliveryMarks {
       this.#last.set(webhook, attempt)
   }
 
-  #recentOf(webhook: string): Map<RunId, readonly Delivery[]> {
+  #getRecent(webhook: string): Map<RunId, readonly Delivery[]> {
     const held = this.#recent.get(webhook) ?? new Map<RunId, readonly Delivery[]>()
     this.#recent.set(webhook, held)
     return held
   }
 
-  #pagesOf(webhook: string): Map<string, Set<string>> {
+  #getPages(webhook: string): Map<string, Set<string>> {
     const held = this.#done.get(webhook) ?? new Map<string, Set<string>>()
     this.#done.set(webhook, held)
     return held
   }
 
-  #keyOf(name: string): string {
+  #toCounterKey(name: string): string {
     return counterKey({ kind: deliveryKind, run: this.#run, name })
   }
 }
@@ -248,7 +248,7 @@ function msBetween(before: LastDelivery, after: LastDelivery): number {
   return (parseInstant(after.at) ?? 0) - (parseInstant(before.at) ?? 0)
 }
 
-function deliveriesIn(value: unknown): readonly Delivery[] {
+function parseDeliveries(value: unknown): readonly Delivery[] {
   const isDelivery = (one: unknown) =>
     isObject(one) && [one.id, one.type, one.at].every((text) => typeof text === 'string')
   return Array.isArray(value) ? (value.filter(isDelivery) as Delivery[]) : []

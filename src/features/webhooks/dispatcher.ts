@@ -13,8 +13,13 @@ import { readRestoreMarker } from '../../replica/restore-marker.ts'
 import { Deliveries } from './deliveries.ts'
 import { DeliveryMarks } from './delivery-marks.ts'
 import { describeProposal } from './describe-proposal.ts'
-import type { News } from './message.ts'
-import { expiredNews, type NewsSources, staleNews, waitingNews } from './news.ts'
+import type { WebhookNotification } from './message.ts'
+import {
+  createExpiryNotification,
+  createStaleNotification,
+  listWaitingNotifications,
+  type NotificationSources,
+} from './news.ts'
 import { sendTest } from './send-test.ts'
 import { findProposalScope, isInScope } from './webhook-scope.ts'
 import type { StoredWebhook, WebhookEvent, Webhooks } from './webhooks.ts'
@@ -35,7 +40,7 @@ const settleMs = 180_000
 export interface WebhookDeps
   extends Pick<NodeServices, 'catalog' | 'counters' | 'counting' | 'nodeId' | 'rank' | 'rules'> {
   readonly hooks: Webhooks
-  readonly sources: NewsSources
+  readonly sources: NotificationSources
   readonly allowPrivate: boolean
   /** The setting --public-url. */
   readonly pageUrl: string | null
@@ -133,7 +138,7 @@ export function deliverWebhooks(deps: WebhookDeps) {
     waiting: () => deliveries.waiting,
     testHook: (webhook: StoredWebhook) => sendTest(webhook, { allowPrivate, pageUrl }),
     lastDelivery: (webhook: string) => marks.lastAttempt(webhook),
-    deliveriesOf: (webhook: string) => marks.recent(webhook),
+    listDeliveries: (webhook: string) => marks.recent(webhook),
     sendAgain: (webhook: StoredWebhook, id: string) => deliveries.sendAgain(webhook, id),
 
     /** Takes every event of the ruleset's collection. */
@@ -166,7 +171,7 @@ export function deliverWebhooks(deps: WebhookDeps) {
 
 /** Offers what happened without a write. */
 async function offerNews({ catalog, hooks, sources, now }: WebhookDeps, deliveries: Deliveries): Promise<void> {
-  const offer = (type: WebhookEvent, found: readonly News[] = []) => {
+  const offer = (type: WebhookEvent, found: readonly WebhookNotification[] = []) => {
     for (const webhook of hooks.list())
       if (webhook.events.includes(type)) for (const news of found) deliveries.tell(webhook, news)
   }
@@ -174,13 +179,13 @@ async function offerNews({ catalog, hooks, sources, now }: WebhookDeps, deliveri
     'proposal.changed',
     sources
       .expiredProposals?.()
-      .map((proposal) => ({ ...expiredNews(proposal), scope: findProposalScope(catalog, proposal.id) })),
+      .map((proposal) => ({ ...createExpiryNotification(proposal), scope: findProposalScope(catalog, proposal.id) })),
   )
   if (!hooks.list().some(({ events }) => events.includes('flag.stale'))) return
   const { wallMs } = now()
   offer(
     'flag.stale',
-    (await sources.staleFlags?.())?.map((flag) => staleNews(flag, wallMs)),
+    (await sources.staleFlags?.())?.map((flag) => createStaleNotification(flag, wallMs)),
   )
 }
 
@@ -190,7 +195,7 @@ function offerReleases({ hooks, sources, now }: WebhookDeps, deliveries: Deliver
   const chats = hooks.list().filter(({ format, events }) => format !== 'event' && events.some(follows))
   if (chats.length === 0) return
   const { wallMs } = now()
-  for (const news of waitingNews(sources.waitingReleases?.(wallMs) ?? [], wallMs)) {
+  for (const news of listWaitingNotifications(sources.waitingReleases?.(wallMs) ?? [], wallMs)) {
     const atMs = Date.parse(news.at)
     const hasMarks = atMs > startedMs || wallMs > startedMs + settleMs
     if (hasMarks && atMs > wallMs - newsMs) for (const chat of chats) deliveries.tell(chat, news)
@@ -229,9 +234,9 @@ export async function offerUndelivered({ hooks, log, deliveries }: Undelivered, 
     const query = { fromMs: startedMs - newsMs, toMs: startedMs, limit: entriesAtOnceMax }
     const page = await log.search({ ...query, ...(cursor !== undefined && { cursor }) })
     await forEachYielding(page.entries, (entry) => {
-      if (deliveries.isWaitingFor(entry)) waiting.push(log.findRegister(entry) ?? '')
+      if (deliveries.isUndelivered(entry)) waiting.push(log.findRegister(entry) ?? '')
       for (const one of scheduledBefore(entry, log.definitionBefore(entry)))
-        if (Date.parse(one.at) > query.fromMs && deliveries.isWaitingFor(one)) scheduled.push(one)
+        if (Date.parse(one.at) > query.fromMs && deliveries.isUndelivered(one)) scheduled.push(one)
     })
     cursor = page.nextCursor
   } while (cursor !== undefined && waiting.length < deliveriesMax)

@@ -1,12 +1,12 @@
 import { secrets } from '../../node/crypto.ts'
 import type { Feature, NodeServices } from '../../node/feature.ts'
 import { deliverWebhooks } from './dispatcher.ts'
-import type { NewsSources } from './news.ts'
+import type { NotificationSources } from './news.ts'
 import { webhookRoutes } from './routes.ts'
 import { createWebhooks } from './webhooks.ts'
 
 /** Sends signed messages about changes to other services and to chats. */
-export function webhooks(node: NodeServices, sources: NewsSources): Feature {
+export function webhooks(node: NodeServices, sources: NotificationSources): Feature {
   const { catalog, config, logger } = node
   const allowPrivate = config.hooksPrivate
   const hooks = createWebhooks({ catalog, secrets, allowPrivate })

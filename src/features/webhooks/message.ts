@@ -8,7 +8,7 @@ import { formatUtc } from '../../base/text/utc-text.ts'
 import type { ChangedDefinitions } from '../../catalog/audit-log/change-log.ts'
 import type { LogEntry } from '../../catalog/audit-log/log-entry.ts'
 import { describeLoggedStops } from '../../evaluation/model/stop.ts'
-import { bodyFor } from './chat.ts'
+import { formatBody } from './chat.ts'
 import type { StoredWebhook, WebhookEvent } from './webhooks.ts'
 
 /** An HTTP request to a webhook. */
@@ -19,7 +19,7 @@ export interface Message {
 }
 
 /** An event for webhooks. */
-export interface News {
+export interface WebhookNotification {
   /** 32 hex digits, equal on all nodes, to detect duplicates. */
   readonly id: string
   /** RFC 3339. */
@@ -37,7 +37,7 @@ const summaryCharactersMax = 400
 const summarizedKinds: ReadonlySet<string> = new Set(['flag', 'segment', 'protection', 'proposal'])
 
 /** Returns the body for an audit log entry, with the differences instead of the definition, which can be long. */
-export function bodyOf(
+export function buildEventBody(
   type: WebhookEvent,
   entry: LogEntry,
   definitions: ChangedDefinitions,
@@ -48,7 +48,7 @@ export function bodyOf(
   return JSON.stringify({
     type,
     timestamp: entry.at,
-    data: { ...data, ...changesIn(entry, definitions), ...summaryIn(entry, definitions), impact },
+    data: { ...data, ...listDifferences(entry, definitions), ...summarizeEntry(entry, definitions), impact },
   })
 }
 
@@ -56,7 +56,7 @@ export function bodyOf(
 const heldStates = { off: 'held off', back: 'held at 0 %', pause: 'held paused' }
 
 /** Returns the differences by path, for programs. */
-function changesIn({ kind, stops }: LogEntry, { before, after }: ChangedDefinitions) {
+function listDifferences({ kind, stops }: LogEntry, { before, after }: ChangedDefinitions) {
   if ((kind !== 'flag' && kind !== 'segment') || !isObject(before) || !isObject(after)) return {}
   const differences = describeChanges(before, after).map(formatChange)
   const texts = [...differences, ...describeLoggedStops(stops, differences.length > 0, heldStates)]
@@ -71,7 +71,7 @@ function changesIn({ kind, stops }: LogEntry, { before, after }: ChangedDefiniti
 }
 
 /** Returns the change in the words of the dashboard, for people. */
-function summaryIn(entry: LogEntry, { before, after }: ChangedDefinitions) {
+function summarizeEntry(entry: LogEntry, { before, after }: ChangedDefinitions) {
   if (!summarizedKinds.has(entry.kind)) return {}
   const definitions = { before: isObject(before) ? before : null, after: isObject(after) ? after : null }
   const lines = summarizeEntryChanges({ ...entry, ...definitions, beforeVersion: entry.before }, formatUtc)
@@ -80,7 +80,7 @@ function summaryIn(entry: LogEntry, { before, after }: ChangedDefinitions) {
   return lines.length === 0 ? {} : { summary: more > 0 ? [...shown, `${more} more`] : shown }
 }
 
-export interface Unsigned {
+export interface UnsignedMessage {
   /** Equal for all nodes and retries. */
   readonly entryId: string
   readonly body: string
@@ -89,9 +89,9 @@ export interface Unsigned {
 }
 
 /** Signs a message per Standard Webhooks 1.0: HMAC-SHA256 of ID, time and body. Chats get a readable message. */
-export function signedMessage({ hook, secret }: StoredWebhook, unsigned: Unsigned, nowMs: number): Message {
+export function signMessage({ hook, secret }: StoredWebhook, unsigned: UnsignedMessage, nowMs: number): Message {
   const { entryId, pageUrl } = unsigned
-  const body = bodyFor(hook.format, unsigned.body, pageUrl)
+  const body = formatBody(hook.format, unsigned.body, pageUrl)
   const id = `msg_${entryId}`
   const timestamp = String(Math.floor(nowMs / 1_000))
   const signingKey = Buffer.from(secret.slice('whsec_'.length), 'base64')

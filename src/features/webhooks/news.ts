@@ -4,7 +4,7 @@ import type { Steps } from '../../base/pauses/steps.ts'
 import { stampToWallMs } from '../../base/register.ts'
 import type { ResourceChange } from '../../catalog/model/resource-change.ts'
 import { secrets } from '../../node/crypto.ts'
-import type { News } from './message.ts'
+import type { WebhookNotification } from './message.ts'
 
 interface ExpiredProposal {
   readonly id: string
@@ -29,7 +29,7 @@ interface WaitingRelease {
 }
 
 /** What other features know about events that happen without a write, and so have no entry in the audit log. */
-export interface NewsSources {
+export interface NotificationSources {
   expiredProposals?(): readonly ExpiredProposal[]
   /** The audit log only names the flags and segments that a proposal changes. */
   proposedChanges?(id: string): readonly ResourceChange[] | undefined
@@ -41,7 +41,7 @@ export interface NewsSources {
 const proposalDays = proposalKeptMs / 86_400_000
 
 /** Returns an event for a proposal that expired, with the same id on all nodes. */
-export function expiredNews({ id, stamp, author, reason }: ExpiredProposal): News {
+export function createExpiryNotification({ id, stamp, author, reason }: ExpiredProposal): WebhookNotification {
   const at = new Date(stampToWallMs(stamp) + proposalKeptMs).toISOString()
   const message = `It was not applied within ${proposalDays} days. ${author.name} proposed it${reason ? `: ${reason}` : '.'}`
   const data = { namespace: '', kind: 'proposal', key: id, change: 'expired', version: stamp, actor: 'schedule' }
@@ -53,7 +53,7 @@ export function expiredNews({ id, stamp, author, reason }: ExpiredProposal): New
 }
 
 /** Returns an event for a stale flag. Its id is the same on all nodes for one month, so it is delivered once. */
-export function staleNews(flag: StaleFlag, nowMs: number): News {
+export function createStaleNotification(flag: StaleFlag, nowMs: number): WebhookNotification {
   const at = new Date(nowMs).toISOString()
   const id = secrets.sha256(JSON.stringify(['flag.stale', flag.namespace, flag.key, at.slice(0, 7)])).slice(0, 32)
   return {
@@ -68,7 +68,10 @@ export function staleNews(flag: StaleFlag, nowMs: number): News {
 const graceMs = 30_000
 
 /** Returns a message for each release that waits longer than its interval. Each step has one id on all nodes. */
-export function waitingNews(releases: readonly WaitingRelease[], nowMs: number): readonly News[] {
+export function listWaitingNotifications(
+  releases: readonly WaitingRelease[],
+  nowMs: number,
+): readonly WebhookNotification[] {
   const late = releases.filter(({ dueMs, lacks }) => lacks.length > 0 && dueMs + graceMs < nowMs)
   return late.map(({ id, flag: { namespace, key }, environment, dueMs, lacks }) => ({
     id: secrets.sha256(JSON.stringify(['release.waits', id])).slice(0, 32),

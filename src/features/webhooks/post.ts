@@ -63,7 +63,7 @@ export async function post(
 }
 
 /** Returns what administrators see of a response. */
-export function resultOf(response: ReceiverResponse | Error): WebhookTest {
+export function toTestResult(response: ReceiverResponse | Error): WebhookTest {
   if (response instanceof Error) return { delivered: false, reason: response.message }
   return { delivered: response.status >= 200 && response.status < 300, status: response.status }
 }

@@ -11,10 +11,10 @@ import { ackFields } from '../../http/schemas.ts'
 import type { App } from '../../http/types.ts'
 import type { deliverWebhooks } from './dispatcher.ts'
 import { deliveriesResponse, madeWebhook, sendResponse, webhooksResponse } from './schemas.ts'
-import { earlierFormatOf, webhookFormats } from './webhook-format.ts'
+import { detectLegacyFormat, webhookFormats } from './webhook-format.ts'
 import { overlaps } from './webhook-scope.ts'
 import type { Webhooks } from './webhooks.ts'
-import { noWebhook, type Webhook, webhookEvents } from './webhooks.ts'
+import { type Webhook, webhookEvents, webhookNotFound } from './webhooks.ts'
 
 const names = z.array(keySchema).min(1).max(100).optional()
 const newWebhookBody = z.strictObject({
@@ -37,7 +37,7 @@ const newWebhookBody = z.strictObject({
 })
 const webhooksQuery = z.strictObject(ackFields)
 
-type Sender = Pick<ReturnType<typeof deliverWebhooks>, 'testHook' | 'lastDelivery' | 'deliveriesOf' | 'sendAgain'>
+type Sender = Pick<ReturnType<typeof deliverWebhooks>, 'testHook' | 'lastDelivery' | 'listDeliveries' | 'sendAgain'>
 
 /** Adds `/hooks`, which manages the webhooks that receive signed messages about changes. */
 export function webhookRoutes(app: App, webhooks: Webhooks, sender: Sender, ruleset: Ruleset): void {
@@ -72,7 +72,7 @@ export function webhookRoutes(app: App, webhooks: Webhooks, sender: Sender, rule
     async handler(request, reply) {
       const { hook, secret } = await reply.runWrite((options) => webhooks.create(request.body, options))
       if (hook.format !== 'event') noteFeature(request, 'chatMessages')
-      if (hook.format !== earlierFormatOf(hook.url)) noteFeature(request, 'webhookFormats')
+      if (hook.format !== detectLegacyFormat(hook.url)) noteFeature(request, 'webhookFormats')
       if (hook.namespaces ?? hook.environments) noteFeature(request, 'webhookScopes')
       addWarning(reply, ...warnOfUnknownNames(hook, ruleset), ...duplicateWarnings(hook, webhooks.list()))
       return reply
@@ -97,7 +97,7 @@ export function webhookRoutes(app: App, webhooks: Webhooks, sender: Sender, rule
     schema: { params: z.object({ id: z.string() }) },
     async handler({ params: { id } }) {
       const webhook = webhooks.find(id)
-      if (!webhook) throw noWebhook(id)
+      if (!webhook) throw webhookNotFound(id)
       return testHook(webhook)
     },
   })
@@ -140,7 +140,7 @@ function duplicateWarnings(added: Webhook, all: readonly Webhook[]): readonly st
 }
 
 /** Adds the list of the last messages of a webhook, each of which can be sent again. */
-function deliveryRoutes(app: App, webhooks: Webhooks, { deliveriesOf, sendAgain }: Sender): void {
+function deliveryRoutes(app: App, webhooks: Webhooks, { listDeliveries, sendAgain }: Sender): void {
   app.route({
     method: 'GET',
     url: '/hooks/:id/deliveries',
@@ -155,8 +155,8 @@ function deliveryRoutes(app: App, webhooks: Webhooks, { deliveriesOf, sendAgain 
     },
     schema: { params: z.object({ id: z.string() }) },
     handler({ params: { id } }) {
-      if (!webhooks.find(id)) throw noWebhook(id)
-      return { deliveries: deliveriesOf(id) }
+      if (!webhooks.find(id)) throw webhookNotFound(id)
+      return { deliveries: listDeliveries(id) }
     },
   })
 
@@ -175,7 +175,7 @@ function deliveryRoutes(app: App, webhooks: Webhooks, { deliveriesOf, sendAgain 
     schema: { params: z.object({ id: z.string(), message: z.string() }) },
     async handler({ params: { id, message } }) {
       const webhook = webhooks.find(id)
-      if (!webhook) throw noWebhook(id)
+      if (!webhook) throw webhookNotFound(id)
       const result = await sendAgain(webhook, message)
       if (result) return result
       throw new FlagsError('NOT_FOUND', `The audit log does not have the change of the message ${message}.`)

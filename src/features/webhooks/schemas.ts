@@ -49,6 +49,6 @@ export const deliveriesResponse = () =>
   })
 
 export type ListedWebhook = z.infer<ReturnType<typeof webhooksResponse>>['hooks'][number]
-export type MadeWebhook = z.infer<ReturnType<typeof madeWebhook>>
+export type CreatedWebhook = z.infer<ReturnType<typeof madeWebhook>>
 export type SendResponse = z.infer<ReturnType<typeof sendResponse>>
 export type DeliveriesResponse = z.infer<ReturnType<typeof deliveriesResponse>>

@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto'
 import { nodeTime } from '../../base/node-time.ts'
-import { signedMessage } from './message.ts'
-import { post, resultOf } from './post.ts'
+import { signMessage } from './message.ts'
+import { post, toTestResult } from './post.ts'
 import type { StoredWebhook, WebhookTest } from './webhooks.ts'
 
 /** Sends one signed message without changes, and returns the response of the receiver. Never retries. */
@@ -12,6 +12,6 @@ export async function sendTest(
   const wallMs = nodeTime.wallMs()
   const body = JSON.stringify({ type: 'webhook.test', timestamp: new Date(wallMs).toISOString(), data: {} })
   const entryId = randomBytes(16).toString('hex')
-  const message = signedMessage(webhook, { entryId, body, pageUrl }, wallMs)
-  return resultOf(await post(message, allowPrivate).catch((error: Error) => error))
+  const message = signMessage(webhook, { entryId, body, pageUrl }, wallMs)
+  return toTestResult(await post(message, allowPrivate).catch((error: Error) => error))
 }

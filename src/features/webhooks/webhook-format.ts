@@ -3,7 +3,7 @@ export const webhookFormats = ['event', 'slack', 'teams'] as const
 export type WebhookFormat = (typeof webhookFormats)[number]
 
 /** Returns the format of a new webhook whose author has selected none. */
-export function defaultFormatOf(url: string): WebhookFormat {
+export function detectDefaultFormat(url: string): WebhookFormat {
   const { hostname } = new URL(url)
   if (/^hooks\.slack(?:-gov)?\.com$/.test(hostname)) return 'slack'
   // Workflows of Power Automate, and the connectors before them.
@@ -14,6 +14,6 @@ export function defaultFormatOf(url: string): WebhookFormat {
  * Returns the format of a webhook that was stored without one. Earlier releases send cards to the Logic Apps host,
  * which Teams workflows no longer use.
  */
-export function earlierFormatOf(url: string): WebhookFormat {
-  return new URL(url).hostname.endsWith('.logic.azure.com') ? 'teams' : defaultFormatOf(url)
+export function detectLegacyFormat(url: string): WebhookFormat {
+  return new URL(url).hostname.endsWith('.logic.azure.com') ? 'teams' : detectDefaultFormat(url)
 }

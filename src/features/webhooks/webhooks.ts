@@ -8,7 +8,7 @@ import { byCreation, type Origin } from '../../catalog/writes/register-table.ts'
 import type { WriteOptions } from '../../catalog/writes/write-options.ts'
 import { pickProperties } from '../../evaluation/model/flag-properties.ts'
 import { isPrivateHost } from './public-address.ts'
-import { defaultFormatOf, earlierFormatOf, type WebhookFormat, webhookFormats } from './webhook-format.ts'
+import { detectDefaultFormat, detectLegacyFormat, type WebhookFormat, webhookFormats } from './webhook-format.ts'
 
 /** Events that a webhook can receive. */
 export const webhookEvents = [
@@ -80,7 +80,7 @@ export interface WebhooksDeps {
 }
 
 /** Returns the event type for an audit log entry, or undefined if the webhook does not receive it. */
-export function webhookEventOf(
+export function matchWebhookEvent(
   { events }: Pick<Webhook, 'events'>,
   { kind, actor, approval }: Pick<LogEntry, 'kind' | 'actor' | 'approval'>,
 ): WebhookEvent | undefined {
@@ -102,7 +102,7 @@ export function createWebhooks({ catalog, secrets, allowPrivate }: WebhooksDeps)
     find: (id) => webhooks.get(id),
 
     async create({ secret = `whsec_${toBase64(secrets.newSecret())}`, ...given }, options) {
-      const wanted = { ...given, format: given.format ?? defaultFormatOf(given.url) }
+      const wanted = { ...given, format: given.format ?? detectDefaultFormat(given.url) }
       if (!allowPrivate && isPrivateHost(new URL(wanted.url))) {
         const message = 'is in a private network. Only nodes with --hooks-private send to private networks'
         throw new FlagsError('INVALID', `${withoutSecrets(wanted.url)} ${message}.`, {
@@ -117,7 +117,7 @@ export function createWebhooks({ catalog, secrets, allowPrivate }: WebhooksDeps)
     },
 
     async remove(id, options) {
-      if (!webhooks.get(id)) throw noWebhook(id)
+      if (!webhooks.get(id)) throw webhookNotFound(id)
       await webhooks.write(id, null, null, options)
     },
 
@@ -142,7 +142,7 @@ function toLogged({ namespaces, environments, ...data }: WebhookContent['data'])
   }
 }
 
-export function noWebhook(id: string): FlagsError {
+export function webhookNotFound(id: string): FlagsError {
   return new FlagsError('NOT_FOUND', `There is no webhook with the id "${id}".`, {
     apiAdvice: 'GET /hooks lists them.',
   })
@@ -177,7 +177,7 @@ function readWebhook(
 ): StoredWebhook | undefined {
   if (!data || typeof secret !== 'string' || !URL.canParse(data.url) || !Array.isArray(data.events)) return undefined
   const { url, events, createdAt = written.createdAt, isDisabled } = data
-  const format = webhookFormats.find((known) => known === data.format) ?? earlierFormatOf(url)
+  const format = webhookFormats.find((known) => known === data.format) ?? detectLegacyFormat(url)
   const disabled = isDisabled && { disabledAt: written.createdAt }
   const scope = pickProperties(
     data,

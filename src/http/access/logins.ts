@@ -12,7 +12,7 @@ export interface Login {
 }
 
 export interface Logins {
-  tokenOf(login: Login): string
+  issueToken(login: Login): string
   /** Returns undefined for expired logins and other secrets. */
   read(secret: string, nowMs: number): Login | undefined
 }
@@ -24,7 +24,7 @@ export function createLogins(adminKey: string, { meshKeyring = [] }: Pick<HttpSe
   const context = `login ${createHash('sha256').update(adminKey).digest('hex')}`
   const seals = createSeals({ meshKeyring, adminKey, context })
   return {
-    tokenOf: (login) => prefix + seals.seal('login', login),
+    issueToken: (login) => prefix + seals.seal('login', login),
     read(secret, nowMs) {
       if (!secret.startsWith(prefix)) return undefined
       const login = seals.open('login', secret.slice(prefix.length)) as Login | undefined

@@ -29,8 +29,8 @@ export interface EvaluatedDocument extends BulkFormat {
 export interface AppRoute extends Omit<ClientRoute, 'handle'> {
   readonly config: ClientRoute['config'] & { readonly client: ClientKind }
   /** Throws MALFORMED. */
-  contextOf(request: ClientRequest): EvaluationContext
-  formatOf(ruleset: Ruleset, request: ClientRequest): EvaluatedDocument
+  readContext(request: ClientRequest): EvaluationContext
+  selectFormat(ruleset: Ruleset, request: ClientRequest): EvaluatedDocument
 }
 
 export function createAppRoute(route: AppRoute): ClientRoute {
@@ -38,7 +38,7 @@ export function createAppRoute(route: AppRoute): ClientRoute {
     ...route,
     allowsBrowsers: true,
     handle(request, deps) {
-      const context = route.contextOf(request)
+      const context = route.readContext(request)
       const respond = () => evaluateForApp(route, request, deps, context)
       return whenCompiled(deps.catalog.ruleset, request.scope, respond)
     },
@@ -68,7 +68,7 @@ function evaluateForApp(
   }
 
   if (isUnchanged) return respond(null)
-  const format = route.formatOf(catalog.ruleset, request)
+  const format = route.selectFormat(catalog.ruleset, request)
   return evaluateFlags(bulkEvaluation(format.ruleset, scope), createJob(format, bulk, meter), respond)
 }
 

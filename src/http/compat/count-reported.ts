@@ -13,14 +13,14 @@ export interface ReportedFlag {
   /** The number of evaluations, for flags that do not exist. */
   readonly total: number
   /** Returns the number of evaluations per variation. */
-  timesOf(variations: Readonly<Record<string, Json>>): Iterable<readonly [variation: string, times: number]>
+  countByVariation(variations: Readonly<Record<string, Json>>): Iterable<readonly [variation: string, times: number]>
 }
 
 /** Counts reported evaluations as usage. The reports do not contain the rule that applied. */
 export function countReported(
   { catalog: { ruleset }, meter }: CountDeps,
   { namespace, environment }: Scope,
-  { key, total, timesOf }: ReportedFlag,
+  { key, total, countByVariation }: ReportedFlag,
   userAgent: string | undefined,
 ): void {
   const flag = ruleset.find(namespace, environment, key)
@@ -29,7 +29,7 @@ export function countReported(
     if (total > 0) meter.countMissing({ namespace, environment, key }, total)
     return
   }
-  for (const [variation, times] of timesOf(definition.variations))
+  for (const [variation, times] of countByVariation(definition.variations))
     if (times > 0) meter.countReported(flag, { variation, reason: 'TARGETING_MATCH' }, times, userAgent)
 }
 

@@ -8,7 +8,7 @@ import { ofrepFailure, ofrepSuccess } from './ofrep-content.ts'
 
 /** A format that omits no flag. */
 interface OfrepFormat extends BulkFormat {
-  textOf(flag: CompiledFlag, evaluation: Evaluation): string
+  serializeFlag(flag: CompiledFlag, evaluation: Evaluation): string
 }
 
 export function ofrepFormat(bulk: Bulk): OfrepFormat {
@@ -17,12 +17,12 @@ export function ofrepFormat(bulk: Bulk): OfrepFormat {
     return {
       name: stale ? 'stale ofrep' : 'ofrep',
       errorOf,
-      textOf: (flag, evaluation) => textOf(flag, evaluation, stale),
+      serializeFlag: (flag, evaluation) => textOf(flag, evaluation, stale),
     }
   return {
     name: stale ? 'stale kotlin' : 'kotlin',
     errorOf,
-    textOf: (flag, evaluation) => withoutFractions(textOf(flag, evaluation, stale)),
+    serializeFlag: (flag, evaluation) => withoutFractions(textOf(flag, evaluation, stale)),
   }
 }
 

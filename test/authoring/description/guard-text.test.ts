@@ -1,5 +1,9 @@
 import { expect, test } from 'vitest'
-import { describeRates, guardState, unreportedEventText } from '../../../src/features/releases/model/guard-findings.ts'
+import {
+  describeGuardState,
+  describeRates,
+  unreportedEventText,
+} from '../../../src/features/releases/model/guard-findings.ts'
 
 const finding = {
   event: 'error',
@@ -20,7 +24,7 @@ test.each([
   ['50% of the evidence for a stop', { ...arms(299, 12, 1), evidence: 10 }, true],
   ['Triggered', { ...arms(299, 90, 1), evidence: 100, fires: true }, true],
 ])('a guard reports "%s"', (text, seen, isAlarming) => {
-  expect(guardState({ ...finding, ...seen })).toEqual({ text, isAlarming })
+  expect(describeGuardState({ ...finding, ...seen })).toEqual({ text, isAlarming })
 })
 
 test('the rates of a guard are a sentence', () => {

@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import type { Ruleset } from '../../../src/evaluation/ruleset/ruleset.ts'
-import { contextOf } from '../../../src/features/launchdarkly/contexts.ts'
+import { convertContext } from '../../../src/features/launchdarkly/contexts.ts'
 import { launchDarklyFormat } from '../../../src/features/launchdarkly/launchdarkly-format.ts'
 import { serverFrameSince } from '../../../src/features/launchdarkly/server-events.ts'
 import { findFallback } from '../../../src/formats/approximate-flag.ts'
@@ -56,7 +56,9 @@ test('an SDK of LaunchDarkly evaluates random flags as a node does', async () =>
         const definition = ruleset.flag('default', key)
         const names = Object.keys(definition?.variations ?? {})
         for (const context of given) {
-          const { variation, value } = ruleset.find('default', 'default', key)!.evaluate(contextOf(context), Date.now())
+          const { variation, value } = ruleset
+            .find('default', 'default', key)!
+            .evaluate(convertContext(context), Date.now())
           const at = `${JSON.stringify(definition)} for ${JSON.stringify(context)}`
           const expected = value === undefined ? null : names.indexOf(variation as string)
           const fallback = definition && findFallback(definition)

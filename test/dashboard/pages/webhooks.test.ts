@@ -9,7 +9,7 @@ test('a click lists the last messages of a webhook with their responses, and sen
   const node = await createGuardedTestbed(
     {},
     withSender({
-      deliveriesOf: () => [{ ...delivery, delivered: sent.length > 0, answer: sent.length > 0 ? '204' : '500' }],
+      listDeliveries: () => [{ ...delivery, delivered: sent.length > 0, answer: sent.length > 0 ? '204' : '500' }],
       async sendAgain(_, id) {
         sent.push(id)
         return { delivered: true, status: 204 }

@@ -1,5 +1,9 @@
 import { expect, test } from 'vitest'
-import { differenceText, type OutcomeEvent, winnerOf } from '../../../src/features/experiments/page/outcome-words.ts'
+import {
+  findWinner,
+  formatDifference,
+  type OutcomeEvent,
+} from '../../../src/features/experiments/page/outcome-words.ts'
 
 const event = (low: number, high: number, better: 'up' | 'down' = 'up'): OutcomeEvent => ({
   name: 'purchase',
@@ -12,9 +16,9 @@ const event = (low: number, high: number, better: 'up' | 'down' = 'up'): Outcome
 })
 
 test('the winner is the variation with a certain improvement, or the control if all others are worse', () => {
-  expect(winnerOf(event(0.1, 0.3), 'green')).toMatchObject({ best: { variation: 'blue' }, difference: { low: 0.1 } })
-  expect(winnerOf(event(-0.1, 0.3), 'green')).toBeUndefined()
-  expect(winnerOf(event(0.1, 0.3, 'down'), 'green')).toMatchObject({
+  expect(findWinner(event(0.1, 0.3), 'green')).toMatchObject({ best: { variation: 'blue' }, difference: { low: 0.1 } })
+  expect(findWinner(event(-0.1, 0.3), 'green')).toBeUndefined()
+  expect(findWinner(event(0.1, 0.3, 'down'), 'green')).toMatchObject({
     best: { variation: 'green' },
     other: { variation: 'blue' },
     difference: { low: -0.3, high: -0.1, estimate: -0.2 },
@@ -22,7 +26,7 @@ test('the winner is the variation with a certain improvement, or the control if 
 })
 
 test('a difference of conversions is in points, with its sign', () => {
-  expect(differenceText({ kind: 'conversion' }, 0.421)).toBe('+42.1 points')
-  expect(differenceText({ kind: 'conversion' }, -0.05)).toBe('−5 points')
-  expect(differenceText({ kind: 'value' }, 1.2345)).toBe('+1.23')
+  expect(formatDifference({ kind: 'conversion' }, 0.421)).toBe('+42.1 points')
+  expect(formatDifference({ kind: 'conversion' }, -0.05)).toBe('−5 points')
+  expect(formatDifference({ kind: 'value' }, 1.2345)).toBe('+1.23')
 })

@@ -1,18 +1,18 @@
 import { expect, test } from 'vitest'
-import { barsOf, boundariesOf } from '../../../src/features/usage/page/usage-bars.ts'
+import { buildBars, computeBoundaries } from '../../../src/features/usage/page/usage-bars.ts'
 
 const hourMs = 3_600_000
 const nowMs = Date.parse('2026-12-22T14:20:00Z')
 const at = (ms: number) => new Date(ms).toISOString()
 
 test('a day has 24 bars up to the current hour, and a week has 7 up to today', () => {
-  const hours = boundariesOf(24, nowMs)
+  const hours = computeBoundaries(24, nowMs)
   expect([hours.length, at(hours[0] ?? 0), at(hours.at(-1) ?? 0)]).toEqual([
     25,
     '2026-12-21T15:00:00.000Z',
     '2026-12-22T15:00:00.000Z',
   ])
-  const days = boundariesOf(7 * 24, nowMs)
+  const days = computeBoundaries(7 * 24, nowMs)
   expect(days).toHaveLength(8)
   expect(days.at(-2)).toBe(new Date(nowMs).setHours(0, 0, 0, 0))
 })
@@ -29,7 +29,7 @@ test('a bar adds the counts of its hour by variation, and earlier hours are left
     counted(23, 'on', 9),
     counted(24, 'on', 5),
   ]
-  const bars = barsOf(counts, boundariesOf(24, nowMs))
+  const bars = buildBars(counts, computeBoundaries(24, nowMs))
   expect(bars.at(-1)).toMatchObject({
     total: 8,
     counts: new Map([

@@ -2,7 +2,7 @@ import { setImmediate } from 'node:timers/promises'
 import { expect, test } from 'vitest'
 import type { LogEntry } from '../../../src/catalog/audit-log/log-entry.ts'
 import type { NewGrant } from '../../../src/features/sign-in/grants.ts'
-import { webhookEventOf } from '../../../src/features/webhooks/webhooks.ts'
+import { matchWebhookEvent } from '../../../src/features/webhooks/webhooks.ts'
 import { adminKey } from '../../http/access-keys.ts'
 import { createNode, newest, proposed, rollout, served } from '../../http/protected-node.ts'
 import type { PeopleTestbed } from '../../http/signed-in.ts'
@@ -291,8 +291,8 @@ test('an emergency change needs an administrator and a reason, and the history m
   expect(await change(boss, 'emergency=true&reason=fire')).toMatchObject({ status: 200 })
   const entry = newest(node) as LogEntry
   expect(entry).toMatchObject({ reason: 'fire', approval: { because: 'emergency' } })
-  expect(webhookEventOf({ events: ['flag.changed', 'protection.overridden'] }, entry)).toBe('protection.overridden')
-  expect(webhookEventOf({ events: ['flag.changed'] }, entry)).toBe('flag.changed')
+  expect(matchWebhookEvent({ events: ['flag.changed', 'protection.overridden'] }, entry)).toBe('protection.overridden')
+  expect(matchWebhookEvent({ events: ['flag.changed'] }, entry)).toBe('flag.changed')
   expect((await node.as(adminKey, 'GET', '/metrics')).text).toContain(
     'flags_protected_changes_total{because="emergency"} 1',
   )

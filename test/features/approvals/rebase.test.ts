@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { parseFlag } from '../../../src/evaluation/compile/check/parse.ts'
-import { rebased } from '../../../src/features/approvals/rebase.ts'
+import { rebaseChange } from '../../../src/features/approvals/rebase.ts'
 
 const flagWith = (production: object, more: object = {}) =>
   parseFlag('default', { key: 'f', description: 'first', environments: { production }, ...more })
@@ -9,7 +9,7 @@ const before = flagWith({ enabled: false })
 
 /** Returns the result of a proposal for the protected environment production, after the flag has become `held`. */
 function applied(after: object, held: object) {
-  return rebased({ kind: 'flag', namespace: 'default', key: 'f', before, after }, held, ['production'])
+  return rebaseChange({ kind: 'flag', namespace: 'default', key: 'f', before, after }, held, ['production'])
 }
 
 test('a proposal keeps later changes of other settings', () => {

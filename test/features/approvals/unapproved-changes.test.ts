@@ -4,7 +4,7 @@ import { yieldEvery } from '../../../src/base/pauses/yield-every.ts'
 import { withLongSegments } from '../../../src/catalog/long-segments/long-segments.ts'
 import type { CatalogChange } from '../../../src/catalog/ports.ts'
 import { watchMerges } from '../../../src/features/approvals/merge-watch.ts'
-import { unapprovedChanges } from '../../../src/features/approvals/unapproved-changes.ts'
+import { findUnapprovedChanges } from '../../../src/features/approvals/unapproved-changes.ts'
 import { createFreezes } from '../../../src/features/freezes/freezes.ts'
 import { createTestMesh, idOf, type TestNode } from '../../catalog/testbed.ts'
 import { approvalsOf } from './approvals-of.ts'
@@ -125,7 +125,7 @@ test('a node does not report its own segment if an approval overtakes the check'
     const changed = new Promise<CatalogChange>((resolve) => node.catalog.onChange(resolve))
     await addUser(node)
     await release(node)
-    expect(await yieldEvery(unapprovedChanges({ ...node.catalog, nodeId: idOf(1) }, await changed))).toEqual([])
+    expect(await yieldEvery(findUnapprovedChanges({ ...node.catalog, nodeId: idOf(1) }, await changed))).toEqual([])
   }
   expect(await warnings(async () => undefined, change, protect)).toEqual([])
 })

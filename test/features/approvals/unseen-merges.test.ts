@@ -1,6 +1,6 @@
 import { expect, test, vi } from 'vitest'
 import { watchMerges } from '../../../src/features/approvals/merge-watch.ts'
-import { unseenMerges } from '../../../src/features/approvals/unseen-merges.ts'
+import { findUnseenMerges } from '../../../src/features/approvals/unseen-merges.ts'
 import { createTestMesh, idOf, type TestNode } from '../../catalog/testbed.ts'
 import { approvalsOf } from './approvals-of.ts'
 
@@ -29,7 +29,7 @@ async function warnings(one: object, other: object): Promise<readonly unknown[]>
   const unlogged = { ...first.catalog, flags: { ...first.catalog.flags, history: () => [] } }
   const version = first.catalog.flags.get('default', 'checkout')?.version ?? ''
   const namespaces = new Map([['default', { flags: new Map([['checkout', version]]), segments: new Map() }]])
-  expect(unseenMerges(unlogged.flags, approvalsOf(unlogged).protections, { namespaces })).toEqual([])
+  expect(findUnseenMerges(unlogged.flags, approvalsOf(unlogged).protections, { namespaces })).toEqual([])
   const counted = mesh.nodes.reduce((sum, { catalog }) => sum + catalog.policies.counts.concurrent, 0)
   expect(counted).toBe(warn.mock.calls.length)
   return warn.mock.calls.map(([fields]) => fields)

@@ -2,7 +2,7 @@ import { expect, onTestFinished, test, vi } from 'vitest'
 import { FinalResults } from '../../../src/features/experiments/final-results.ts'
 import { Samples } from '../../../src/features/experiments/model/samples.ts'
 import { pooled } from '../../../src/features/experiments/model/stratum.ts'
-import { subjectHash } from '../../../src/features/experiments/model/subject-hash.ts'
+import { hashSubject } from '../../../src/features/experiments/model/subject-hash.ts'
 import type { ExperimentResponse } from '../../../src/features/experiments/schemas.ts'
 import { createMeshToAsk } from '../../cli/mesh-to-ask.ts'
 import { adminKey } from '../../http/access-keys.ts'
@@ -67,7 +67,7 @@ test('results survive the deletion of the flag', async () => {
 test("a node keeps an ended comparison's subjects for an hour, so that an undo loses none", () => {
   const samples = new Samples({ run: 'a', read: () => undefined })
   const comparison = { kind: 'experiment', id: 'c', variations: ['on', 'off'], events: [] } as const
-  samples.expose({ comparison, stratum: pooled, variation: 0, hash: subjectHash('1'.repeat(64)), bucket: 0 }, 0)
+  samples.expose({ comparison, stratum: pooled, variation: 0, hash: hashSubject('1'.repeat(64)), bucket: 0 }, 0)
   samples.retain(new Set(), 0)
   samples.retain(new Set(), 3_599_000)
   expect(samples.of(comparison)?.subjects).toBe(1)

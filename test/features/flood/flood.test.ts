@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { createHistogram } from 'node:perf_hooks'
 import { expect, test } from 'vitest'
-import { distributionOf } from '../../../src/features/flood/cli/distribution.ts'
+import { computeDistribution } from '../../../src/features/flood/cli/distribution.ts'
 import { histogramOptions } from '../../../src/features/flood/cli/driver.ts'
 import { createMeshToAsk } from '../../cli/mesh-to-ask.ts'
 import { temporaryFolder } from '../../cli/temporary-folder.ts'
@@ -28,7 +28,7 @@ test('flood sends requests to every node equally at the given rate, and reports 
 test('flood counts how many requests took how long', () => {
   const histogram = createHistogram(histogramOptions)
   for (const us of [150, 180, 900, 1_000, 1_500, 47_000]) histogram.record(us)
-  expect(distributionOf(histogram)).toEqual([
+  expect(computeDistribution(histogram)).toEqual([
     { upToMs: 0.2, requests: 2 },
     { upToMs: 0.5, requests: 0 },
     { upToMs: 1, requests: 2 },

@@ -1,8 +1,8 @@
 import { writeFileSync } from 'node:fs'
 import { afterEach, expect, test, vi } from 'vitest'
 import { describeSettings } from '../../../src/authoring/description/settings-text.ts'
-import { bodyFor } from '../../../src/features/webhooks/chat.ts'
-import { waitingNews } from '../../../src/features/webhooks/news.ts'
+import { formatBody } from '../../../src/features/webhooks/chat.ts'
+import { listWaitingNotifications } from '../../../src/features/webhooks/news.ts'
 import { createMeshToAsk } from '../../cli/mesh-to-ask.ts'
 import { temporaryFolder } from '../../cli/temporary-folder.ts'
 import { adminKey } from '../../http/access-keys.ts'
@@ -65,9 +65,9 @@ test('a step needs its interval and its own users, and says what it waits for', 
   await visit(9)
   expect(await after(600)).toBe('On for 50%')
   expect((await run('rollouts')).out).toContain('100% waits for users (9 of 10)')
-  const news = () => waitingNews(releasesOf(catalog).waiting.list(Date.now()), Date.now())
+  const news = () => listWaitingNotifications(releasesOf(catalog).waiting.list(Date.now()), Date.now())
   const [{ id = '', body = '' } = {}] = news()
-  expect(bodyFor('slack', body, null)).toContain('In production, the release of pay waits for:\\n• users (9 of 10)')
+  expect(formatBody('slack', body, null)).toContain('In production, the release of pay waits for:\\n• users (9 of 10)')
   await visit(1)
   expect([await after(0), news()], 'the events of the last user can still arrive').toMatchObject([
     'On for 50%',

@@ -8,9 +8,11 @@ async function rightsOf(grants: readonly Partial<NewGrant>[], claims: Record<str
   const { catalog, actor } = createTestMesh(1).nodes[0]!
   for (const grant of grants)
     await approvalsOf(catalog).grants.create({ claim: 'groups', value: 'a', role: 'read', ...grant }, writeAs(actor))
-  const matching = approvalsOf(catalog).grants.claimsIn((claim) => (Object.hasOwn(claims, claim) ? claims[claim]! : []))
-  expect(approvalsOf(catalog).grants.rightsOf(matching)).toEqual(approvalsOf(catalog).grants.rightsOf(claims))
-  return approvalsOf(catalog).grants.rightsOf(claims)
+  const matching = approvalsOf(catalog).grants.pickMatchingClaims((claim) =>
+    Object.hasOwn(claims, claim) ? claims[claim]! : [],
+  )
+  expect(approvalsOf(catalog).grants.resolveRights(matching)).toEqual(approvalsOf(catalog).grants.resolveRights(claims))
+  return approvalsOf(catalog).grants.resolveRights(claims)
 }
 
 test('the strongest grants supply the defaults, and the others stay available', async () => {
@@ -52,7 +54,7 @@ test('a grant and the end of a session reach every node', async () => {
   )
   await approvalsOf(b!.catalog).endedSessions.end('Ada|1@example.org', writeAs(b!.actor))
   await mesh.converged()
-  expect(approvalsOf(b!.catalog).grants.rightsOf({ groups: ['a'] })).toEqual({ role: 'read' })
+  expect(approvalsOf(b!.catalog).grants.resolveRights({ groups: ['a'] })).toEqual({ role: 'read' })
   expect(approvalsOf(a!.catalog).endedSessions.endedMs('ada|1@example.org')).toBeGreaterThan(0)
   await approvalsOf(b!.catalog).grants.remove(id, writeAs(b!.actor))
   await mesh.converged()

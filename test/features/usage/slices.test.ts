@@ -9,7 +9,7 @@ import { Flush } from '../../../src/counters/flush.ts'
 import { usageCollection } from '../../../src/counters/usage-collection.ts'
 import { type RegisterRecord, toHead } from '../../../src/crdt/register.ts'
 import { makeStamp, noStamp } from '../../../src/crdt/stamp.ts'
-import { countsOf } from '../../../src/features/usage/model/read-counts.ts'
+import { scanCounts } from '../../../src/features/usage/model/read-counts.ts'
 import { isExpired } from '../../../src/replica/retention.ts'
 import { heavy } from '../../support/heavy.ts'
 import { inputCount } from '../../support/input-count.ts'
@@ -43,11 +43,11 @@ class Held {
     let sum = 0
     const collection = { records: () => this.records.values() }
     const [hoursFromMs, minutesFromMs] = finestFrom[resolution]
-    const takerOf = () => (count: number) => {
+    const selectCell = () => (count: number) => {
       sum += count
     }
-    const query = { fromMs, toMs: Number.POSITIVE_INFINITY, hoursFromMs, minutesFromMs, nowMs, takerOf }
-    for (const _ of countsOf(collection, query)) onPause()
+    const query = { fromMs, toMs: Number.POSITIVE_INFINITY, hoursFromMs, minutesFromMs, nowMs, selectCell }
+    for (const _ of scanCounts(collection, query)) onPause()
     return sum
   }
 }

@@ -1,8 +1,9 @@
 import { expect, test } from 'vitest'
-import { bodyFor as bodyIn } from '../../../src/features/webhooks/chat.ts'
-import { earlierFormatOf } from '../../../src/features/webhooks/webhook-format.ts'
+import { formatBody } from '../../../src/features/webhooks/chat.ts'
+import { detectLegacyFormat } from '../../../src/features/webhooks/webhook-format.ts'
 
-const bodyFor = (url: string, body: string, pageUrl: string | null) => bodyIn(earlierFormatOf(url), body, pageUrl)
+const bodyFor = (url: string, body: string, pageUrl: string | null) =>
+  formatBody(detectLegacyFormat(url), body, pageUrl)
 
 const data = {
   namespace: 'shop',
@@ -57,7 +58,7 @@ test('a chat learns why a message matters, and gets short texts', () => {
   expect(slack('guard.fired').text).toMatch(/^A guard stopped the rollout of new-checkout/)
   expect(slack('protection.overridden').text).toMatch(/^Without approval: /)
   const stopped = body('guard.fired', { stops: [{ environment: 'production' }] })
-  expect(bodyIn('slack', stopped, 'https://flags.example')).toContain(`${link}&env=production|Open`)
+  expect(formatBody('slack', stopped, 'https://flags.example')).toContain(`${link}&env=production|Open`)
   expect(slack('flag.changed', { actor: 'guard', stops: [{}] }).text).toMatch(/^A guard stopped the rollout/)
   const approved = { kind: 'proposal', summary: ['Proposal approved'], reason: undefined }
   expect(slack('proposal.changed', approved).text).toBe('Proposal approved (ada)')
@@ -78,12 +79,12 @@ test('a chat learns why a message matters, and gets short texts', () => {
 
 test('a text of a user stays one line in a chat', () => {
   const forged = body('flag.changed', { reason: 'Alert: x\n• enabled: false -> true', actor: 'ada\u2028\u202e' })
-  const slack = JSON.parse(bodyIn('slack', forged, null)).blocks[0].text.text
+  const slack = JSON.parse(formatBody('slack', forged, null)).blocks[0].text.text
   expect(slack.split(/[\n\u2028]/)).toEqual([
     'ada\\u2028\\u202e changed the flag new-checkout in the namespace shop',
     '“Alert: x\\n• enabled: false -> true”',
     '• Switch: on → off',
     '• 2 more',
   ])
-  expect(JSON.parse(bodyIn('teams', forged, null)).attachments[0].content.body).toHaveLength(4)
+  expect(JSON.parse(formatBody('teams', forged, null)).attachments[0].content.body).toHaveLength(4)
 })

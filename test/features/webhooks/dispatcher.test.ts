@@ -48,7 +48,7 @@ test('after a restart of all nodes, webhooks get a scheduled change whose schedu
   vi.setSystemTime(atMs + 60_000)
   await flags.patch('default', 'sale', { enabled: false, switchSchedule: null }, writeAs(actor))
   const offered: LogEntry[] = []
-  const deliveries = { isWaitingFor: () => true, offer: (entry: LogEntry) => [offered.push(entry)] }
+  const deliveries = { isUndelivered: () => true, offer: (entry: LogEntry) => [offered.push(entry)] }
   await offerUndelivered({ hooks, log, deliveries: deliveries as unknown as Deliveries }, Date.now() + 1)
   expect(offered.map((entry) => entry.reason ?? entry.change).sort()).toEqual([
     'The schedule turned the flag on.',

@@ -19,7 +19,7 @@ export function memoryWebhooks(catalog: Catalog, sender: Partial<Sender> = {}): 
   const idle: Sender = {
     testHook: async () => ({ delivered: true, status: 200 }),
     lastDelivery: () => undefined,
-    deliveriesOf: () => [],
+    listDeliveries: () => [],
     sendAgain: async () => undefined,
   }
   return { routes: (app) => webhookRoutes(app, webhooksOf(catalog), { ...idle, ...sender }, catalog.ruleset) }

@@ -70,7 +70,7 @@ test('the last messages of a webhook are listed, and one is sent again', async (
   const { send } = await createTestbed(
     {},
     withSender({
-      deliveriesOf: () => [delivery],
+      listDeliveries: () => [delivery],
       sendAgain: async (_, id) => (id === 'm1' ? { delivered: true, status: 200 } : undefined),
     }),
   )

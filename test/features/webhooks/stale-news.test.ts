@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { Usage } from '../../../src/features/usage/model/usage.ts'
-import { staleReport } from '../../../src/features/usage/stale-report.ts'
-import { staleNews } from '../../../src/features/webhooks/news.ts'
+import { buildStaleReport } from '../../../src/features/usage/stale-report.ts'
+import { createStaleNotification } from '../../../src/features/webhooks/news.ts'
 import { createMemoryCatalog } from '../../support/in-memory/catalog.ts'
 import { createMemoryUsage } from '../../support/in-memory/usage.ts'
 import { writeAs } from '../../support/write-as.ts'
@@ -13,8 +13,8 @@ test('webhooks receive one message per month about a stale flag, with the same i
   await catalog.flags.create('default', { key: 'summer-sale', expectedUntil: '2020-09-01T00:00:00Z' }, writeAs(actor))
   await catalog.flags.create('default', { key: 'new-checkout' }, writeAs(actor))
   const { counters, evaluations } = createMemoryUsage()
-  const { flags } = await staleReport(catalog, new Usage(counters, evaluations), { days: 30 })
-  const newsOn = (day: string) => flags.map((flag) => staleNews(flag, Date.parse(day)))
+  const { flags } = await buildStaleReport(catalog, new Usage(counters, evaluations), { days: 30 })
+  const newsOn = (day: string) => flags.map((flag) => createStaleNotification(flag, Date.parse(day)))
   const [first, ...others] = newsOn('2027-01-03')
   expect(others).toEqual([])
   expect(JSON.parse(first!.body)).toMatchObject({

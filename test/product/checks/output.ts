@@ -1,7 +1,7 @@
 import { runAtOnce } from '../../../src/base/pauses/steps.ts'
 import { defaultEnvironment } from '../../../src/evaluation/model/effective-settings.ts'
-import { bodyFor, summaryOf } from '../../../src/features/webhooks/chat.ts'
-import { bodyOf } from '../../../src/features/webhooks/message.ts'
+import { formatBody, summarizeEvents } from '../../../src/features/webhooks/chat.ts'
+import { buildEventBody } from '../../../src/features/webhooks/message.ts'
 import { forgedLine } from '../../support/generators/names.ts'
 import { isRequest } from '../../support/generators/steps.ts'
 import { isOff } from '../state.ts'
@@ -36,10 +36,10 @@ export function* checkPrintable({ step, outcome: { out, err } }: Transition): It
 export function* checkChats({ world, after }: Transition): Iterable<string> {
   const { log } = world.bed.catalog
   const { entries } = log.query({ fromMs: after.atMs, limit: 20 })
-  const events = entries.map((entry) => bodyOf('flag.changed', entry, runAtOnce(log.readDefinitions(entry))))
-  const bodies = events.length > 1 ? [...events, summaryOf(events)] : events
+  const events = entries.map((entry) => buildEventBody('flag.changed', entry, runAtOnce(log.readDefinitions(entry))))
+  const bodies = events.length > 1 ? [...events, summarizeEvents(events)] : events
   const texts = bodies.flatMap((body) =>
-    (['slack', 'teams'] as const).flatMap((chat) => textsIn(bodyFor(chat, body, null))),
+    (['slack', 'teams'] as const).flatMap((chat) => textsIn(formatBody(chat, body, null))),
   )
   const wrong = texts.find((text) => controlling.test(text))
   if (wrong) yield `sends text of users to a chat as it is: ${JSON.stringify(wrong).slice(0, 600)}`

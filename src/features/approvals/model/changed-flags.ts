@@ -14,7 +14,7 @@ interface ScopedChanges {
 }
 
 /** Returns each created or updated flag once for each affected environment of its namespace. */
-export function changedFlags({ changes, environments }: ScopedChanges) {
+export function listChangedFlags({ changes, environments }: ScopedChanges) {
   return changes.flatMap(({ kind, namespace, ...change }) => {
     if (kind !== 'flag' || !change.after) return []
     const before = (change.before ?? undefined) as FlagDefinition | undefined
@@ -25,7 +25,7 @@ export function changedFlags({ changes, environments }: ScopedChanges) {
 }
 
 /** Returns the times of the scheduled steps that a change adds in an environment, oldest first. */
-export function addedStepsMs(
+export function listAddedStepTimes(
   before: FlagDefinition | undefined,
   after: FlagDefinition,
   environment: string,
@@ -36,9 +36,11 @@ export function addedStepsMs(
 
 /** True if a change adds steps that are later than a time, or that wait for evidence. */
 export function addsSteps(
-  { before, after, environment }: ReturnType<typeof changedFlags>[number],
+  { before, after, environment }: ReturnType<typeof listChangedFlags>[number],
   atMs: number,
 ): boolean {
   const [former, steps] = [before, after].map((flag) => flag && findDefaultRollout(flag, environment)?.waitingSteps)
-  return steps ? !sameJson(former, steps) : addedStepsMs(before, after, environment).some((stepMs) => stepMs > atMs)
+  return steps
+    ? !sameJson(former, steps)
+    : listAddedStepTimes(before, after, environment).some((stepMs) => stepMs > atMs)
 }

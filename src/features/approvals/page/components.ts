@@ -3,5 +3,5 @@
 export { ProposalScreen } from './proposal.tsx'
 export { ProposalsScreen } from './proposals.tsx'
 export { ProposeDialog } from './propose-dialog.tsx'
-export { ProposalsOf } from './proposed-change.tsx'
+export { FlagProposals } from './proposed-change.tsx'
 export { Protection } from './protection.tsx'

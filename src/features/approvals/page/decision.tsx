@@ -21,7 +21,7 @@ import {
 } from '../../../dashboard/state/scope.ts'
 import { showProblem } from '../../../dashboard/state/toast.ts'
 import { listEdits } from '../model/list-edits.ts'
-import { missingApprovals } from './proposed-change.tsx'
+import { countMissingApprovals } from './proposed-change.tsx'
 import { proposalTexts as t } from './texts.ts'
 
 interface DecisionProps {
@@ -48,7 +48,7 @@ export function Decision({ proposal, isLate, refusal, onSend, onEmergency }: Dec
       heading={t.approvals}
       head={
         <span class="quiet">
-          {required === 0 ? t.notRequired : t.progress(required - missingApprovals(proposal), required)}
+          {required === 0 ? t.notRequired : t.progress(required - countMissingApprovals(proposal), required)}
         </span>
       }
     >

@@ -20,7 +20,7 @@ export const approvalsPage: PageFeature = {
     },
   ],
   panels: [
-    { place: 'flag header', load: async () => (await components()).ProposalsOf },
+    { place: 'flag header', load: async () => (await components()).FlagProposals },
     { place: 'environments', load: async () => (await components()).Protection },
     { place: 'overlay', load: async () => (await components()).ProposeDialog },
   ],

@@ -25,12 +25,12 @@ import { undoWrite } from '../../../dashboard/state/undo.ts'
 import { useMoveOn } from '../../../dashboard/state/use-navigation.ts'
 import { useResponse } from '../../../dashboard/state/use-response.ts'
 import { texts } from '../../../dashboard/texts.ts'
-import { addedStepsMs, addsSteps, changedFlags } from '../model/changed-flags.ts'
+import { addsSteps, listAddedStepTimes, listChangedFlags } from '../model/changed-flags.ts'
 import { listEdits } from '../model/list-edits.ts'
 import { ClosedProposal } from './closed.tsx'
 import { Decision } from './decision.tsx'
 import { DormantSettings } from './dormant-settings.tsx'
-import { titleOf } from './proposals.tsx'
+import { formatTitle } from './proposals.tsx'
 import { StateBadge } from './state-badge.tsx'
 import { proposalTexts as t } from './texts.ts'
 
@@ -70,7 +70,7 @@ export function ProposalScreen() {
     <section class="screen" aria-labelledby="heading">
       <div class="head">
         <h1 id="heading" dir="auto">
-          {proposal ? titleOf(proposal) : t.title}
+          {proposal ? formatTitle(proposal) : t.title}
         </h1>
         {proposal && <Summary proposal={proposal} />}
       </div>
@@ -109,7 +109,7 @@ export function ProposalScreen() {
           <Decision
             key={id}
             proposal={proposal}
-            isLate={stepsOf(proposal).some(({ atMs }) => atMs <= now.value)}
+            isLate={listAddedSteps(proposal).some(({ atMs }) => atMs <= now.value)}
             refusal={rejection}
             onSend={(action, comment) =>
               void send(action, comment === undefined ? {} : { body: { comment: comment || undefined } })
@@ -133,16 +133,19 @@ interface AddedStep {
 }
 
 /** Returns the scheduled steps that a proposal adds in its protected environments. */
-function stepsOf(proposal: Proposal): readonly AddedStep[] {
-  return changedFlags(proposal).flatMap(({ before, after, environment }) =>
-    addedStepsMs(before, after, environment).map((atMs) => ({ atMs, words: describeServed(after, environment, atMs) })),
+function listAddedSteps(proposal: Proposal): readonly AddedStep[] {
+  return listChangedFlags(proposal).flatMap(({ before, after, environment }) =>
+    listAddedStepTimes(before, after, environment).map((atMs) => ({
+      atMs,
+      words: describeServed(after, environment, atMs),
+    })),
   )
 }
 
 /** Shows the stops that the proposal concerns and its schedules, and warns if a step has passed. */
 function Planned({ proposal }: { readonly proposal: Proposal }) {
-  const passed = stepsOf(proposal).findLast(({ atMs }) => atMs <= now.value)
-  const changed = changedFlags(proposal)
+  const passed = listAddedSteps(proposal).findLast(({ atMs }) => atMs <= now.value)
+  const changed = listChangedFlags(proposal)
   const scheduled = changed.filter((change) => addsSteps(change, now.value))
   // An import can change thousands of flags, and the stops of each take a request.
   const [only] = proposal.changes.length === 1 && proposal.state === 'open' ? changed : []

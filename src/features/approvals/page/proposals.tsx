@@ -18,13 +18,13 @@ import { proposalTexts as t } from './texts.ts'
 export function ProposalsScreen() {
   const all = proposals.value
   const me = self.value?.id
-  const groupOf = ({ author, mayDecide, state, required, opinions }: Proposal) =>
+  const classifyProposal = ({ author, mayDecide, state, required, opinions }: Proposal) =>
     author.id === me
       ? 'own'
       : mayDecide && state === 'open' && required > 0 && opinions.every(({ by }) => by.id !== me)
         ? 'mine'
         : 'others'
-  const groups = Object.groupBy(all ?? [], groupOf)
+  const groups = Object.groupBy(all ?? [], classifyProposal)
   return (
     <Screen heading={t.title}>
       {!all && <Skeleton />}
@@ -62,7 +62,7 @@ function Row({ proposal }: { readonly proposal: Proposal }) {
       <div class="about">
         <p class="what">
           {namespaces.join() !== 'default' && <span class="quiet">{namespaces.join(', ')} / </span>}
-          <KeyLink name={titleOf(proposal)} to={proposalPath(id)} /> <ProposedChange proposal={proposal} />
+          <KeyLink name={formatTitle(proposal)} to={proposalPath(id)} /> <ProposedChange proposal={proposal} />
         </p>
         <p class="who">
           <bdi>{author.name}</bdi>
@@ -79,7 +79,7 @@ function Row({ proposal }: { readonly proposal: Proposal }) {
   )
 }
 
-export function titleOf({ changes }: Pick<Proposal, 'changes'>): string {
+export function formatTitle({ changes }: Pick<Proposal, 'changes'>): string {
   const [first = '', ...others] = listChangedKeys(listEdits(changes))
   return t.changes(first, others.length)
 }

@@ -8,7 +8,7 @@ import type { FlagProps } from '../../../dashboard/page-feature.ts'
 import { proposalPath } from '../../../dashboard/screens/paths.ts'
 import { useResponse } from '../../../dashboard/state/use-response.ts'
 import { texts } from '../../../dashboard/texts.ts'
-import { addedStepsMs, changedFlags } from '../model/changed-flags.ts'
+import { listAddedStepTimes, listChangedFlags } from '../model/changed-flags.ts'
 import { listEdits } from '../model/list-edits.ts'
 import { proposals } from './state.ts'
 import { StateBadge } from './state-badge.tsx'
@@ -23,9 +23,9 @@ export function ProposedChange({ proposal: { id, environments } }: { readonly pr
   const all = change.change === 'updated' ? listDifferences(change.before ?? null, change.after ?? null) : []
   // The first release in an environment also lists the settings that it inherits.
   const [first, ...more] = all.toSorted((a, b) => Number(!a.environment) - Number(!b.environment))
-  const [flag] = changedFlags({ changes: [change], environments })
+  const [flag] = listChangedFlags({ changes: [change], environments })
   const isRelease =
-    flag && first?.name === 'enabled' && addedStepsMs(flag.before, flag.after, flag.environment).length > 0
+    flag && first?.name === 'enabled' && listAddedStepTimes(flag.before, flag.after, flag.environment).length > 0
   const summary = isRelease ? describeState(flag.after, flag.environment, now.value) : first?.summary
   return (
     <>
@@ -39,12 +39,12 @@ export function ProposedChange({ proposal: { id, environments } }: { readonly pr
 }
 
 /** Returns the number of people who still have to approve. */
-export function missingApprovals({ required, opinions }: Proposal): number {
+export function countMissingApprovals({ required, opinions }: Proposal): number {
   return required - opinions.filter(({ agrees, counts }) => agrees && counts).length
 }
 
 /** Shows the open proposals of a flag. */
-export function ProposalsOf({ flag }: FlagProps) {
+export function FlagProposals({ flag }: FlagProps) {
   const found = proposals.value?.filter(({ changes }) =>
     changes.some((one) => one.kind === 'flag' && one.key === flag.key && one.namespace === flag.namespace),
   )
@@ -54,7 +54,9 @@ export function ProposalsOf({ flag }: FlagProps) {
         <p key={proposal.id} class="strip">
           <bdi>{t.strip(proposal.author.name)}</bdi> <ProposedChange proposal={proposal} />
           {proposal.state === 'open' ? (
-            <span class="quiet">{proposal.required === 0 ? t.notRequired : t.waiting(missingApprovals(proposal))}</span>
+            <span class="quiet">
+              {proposal.required === 0 ? t.notRequired : t.waiting(countMissingApprovals(proposal))}
+            </span>
           ) : (
             <StateBadge state={proposal.state} />
           )}

@@ -16,13 +16,13 @@ export interface Flags {
 /** Generates the declaration file for `FlagsClient<Flags>`. The output is deterministic. */
 export function declareFlags(flags: readonly DeclaredFlag[]): string {
   const sorted = [...flags].sort((one, other) => (one.key < other.key ? -1 : 1))
-  return `${head}${sorted.map(declarationOf).join('')}}\n`
+  return `${head}${sorted.map(declareFlag).join('')}}\n`
 }
 
-function declarationOf({ key, variations, schema }: DeclaredFlag): string {
+function declareFlag({ key, variations, schema }: DeclaredFlag): string {
   const names = Object.keys(variations).map((name) => JSON.stringify(name))
-  const value = schema === undefined ? unionOf(Object.values(variations).map(typeOf)) : typeOfSchema(schema)
-  return `  ${JSON.stringify(key)}: { value: ${value}; variation: ${unionOf(names)} }\n`
+  const value = schema === undefined ? formatUnion(Object.values(variations).map(inferType)) : typeOfSchema(schema)
+  return `  ${JSON.stringify(key)}: { value: ${value}; variation: ${formatUnion(names)} }\n`
 }
 
 const plainTypes: Readonly<Record<string, string>> = { integer: 'number', array: 'Array<unknown>', object: 'object' }
@@ -33,9 +33,9 @@ function typeOfSchema(schema: unknown): string {
   const { type, properties, items, required = [], additionalProperties } = schema
   const alternatives = schema.anyOf ?? schema.oneOf
   if ('const' in schema) return JSON.stringify(schema.const)
-  if (Array.isArray(schema.enum)) return unionOf(schema.enum.map((one) => JSON.stringify(one)))
-  if (Array.isArray(alternatives)) return unionOf(alternatives.map(typeOfSchema))
-  if (Array.isArray(type)) return unionOf(type.map((one) => typeOfSchema({ ...schema, type: one })))
+  if (Array.isArray(schema.enum)) return formatUnion(schema.enum.map((one) => JSON.stringify(one)))
+  if (Array.isArray(alternatives)) return formatUnion(alternatives.map(typeOfSchema))
+  if (Array.isArray(type)) return formatUnion(type.map((one) => typeOfSchema({ ...schema, type: one })))
   if (type === 'array' && items !== undefined) return `Array<${typeOfSchema(items)}>`
   if (type === 'object' && isObject(properties)) {
     const isRequired = (name: string) => Array.isArray(required) && required.includes(name)
@@ -50,14 +50,14 @@ function typeOfSchema(schema: unknown): string {
 }
 
 /** Returns a general type such as `number`, so that a new value of the same type changes nothing. */
-function typeOf(value: unknown): string {
+function inferType(value: unknown): string {
   if (value === null) return 'null'
-  if (Array.isArray(value)) return `Array<${unionOf(value.map(typeOf))}>`
+  if (Array.isArray(value)) return `Array<${formatUnion(value.map(inferType))}>`
   if (typeof value !== 'object') return typeof value
-  const properties = Object.entries(value).map(([name, item]) => `${JSON.stringify(name)}: ${typeOf(item)}`)
+  const properties = Object.entries(value).map(([name, item]) => `${JSON.stringify(name)}: ${inferType(item)}`)
   return properties.length === 0 ? 'object' : `{ ${properties.sort().join('; ')} }`
 }
 
-function unionOf(types: readonly string[]): string {
+function formatUnion(types: readonly string[]): string {
   return types.length === 0 ? 'never' : [...new Set(types)].sort().join(' | ')
 }

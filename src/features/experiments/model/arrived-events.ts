@@ -26,7 +26,7 @@ export class ArrivedEvents implements CounterSource {
   }
 
   note(namespace: string, environment: string, event: string, nowMs: number, isWatched = false): void {
-    const name = nameOf(namespace, environment, event)
+    const name = toEventKey(namespace, environment, event)
     const hour = Math.floor(nowMs / hourMs)
     if (this.#own.get(name) === hour) return
     this.#hasNewWatchedEvent ||= isWatched && !this.#own.has(name)
@@ -35,20 +35,20 @@ export class ArrivedEvents implements CounterSource {
   }
 
   has(namespace: string, environment: string, event: string): boolean {
-    const name = nameOf(namespace, environment, event)
+    const name = toEventKey(namespace, environment, event)
     return this.#own.has(name) || this.#others.values().some((names) => names.has(name))
   }
 
   /** Returns the events of an environment, sorted by name. */
-  namesIn(namespace: string, environment: string): readonly string[] {
-    const start = nameOf(namespace, environment, '')
+  listNames(namespace: string, environment: string): readonly string[] {
+    const start = toEventKey(namespace, environment, '')
     const all = [this.#own.keys(), ...this.#others.values()].flatMap((names) => [...names])
     return [...new Set(all.flatMap((name) => (name.startsWith(start) ? name.slice(start.length) : [])))].sort()
   }
 
   /** Returns an event of this environment that is probably meant, or undefined. */
   similarTo(namespace: string, environment: string, event: string): string | undefined {
-    return findSimilarEvent(this.namesIn(namespace, environment), event)
+    return findSimilarEvent(this.listNames(namespace, environment), event)
   }
 
   /** Takes a register from a peer or from the disk. Ignores other kinds. */
@@ -78,6 +78,6 @@ export class ArrivedEvents implements CounterSource {
   }
 }
 
-function nameOf(namespace: string, environment: string, event: string): string {
+function toEventKey(namespace: string, environment: string, event: string): string {
   return `${namespace}|${environment}|${event}`
 }

@@ -1,6 +1,6 @@
 import type { ComparisonSample } from './comparison-sample.ts'
 import type { Arms, Outcomes } from './statistics/difference.ts'
-import { allBuckets, type Buckets, bucketsWith, rangeAt, type Stratum } from './stratum.ts'
+import { allBuckets, type Buckets, countBuckets, rangeAt, type Stratum } from './stratum.ts'
 import type { SubjectKey } from './subject-hash.ts'
 
 /** The variation of a subject at an event, and the buckets that were possible before. */
@@ -32,7 +32,7 @@ export function assignmentsAt(sample: ComparisonSample, event: number): Assignme
 }
 
 /** Counts the assignments to two variations by their probability, separately for each `blockSize` subjects. */
-export function tally(
+export function tallyAssignments(
   assignments: readonly Assignment[],
   { control, variation }: Arms<number>,
   blockSize = Number.POSITIVE_INFINITY,
@@ -43,8 +43,8 @@ export function tally(
   for (const { stratum, at, variation: assigned, possible } of assignments) {
     if (assigned !== control && assigned !== variation) continue
     const weights = {
-      control: bucketsWith(stratum, control, possible, at),
-      variation: bucketsWith(stratum, variation, possible, at),
+      control: countBuckets(stratum, control, possible, at),
+      variation: countBuckets(stratum, variation, possible, at),
     }
     if (weights.control === 0 || weights.variation === 0) continue
     const share = weights.variation / weights.control

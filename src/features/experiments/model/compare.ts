@@ -3,7 +3,7 @@ import type { ComparisonSample } from './comparison-sample.ts'
 import type { Observation, Observations } from './observations.ts'
 import type { Outcomes, Totals } from './statistics/difference.ts'
 import { anyBucketing, rangeAt, type Stratum } from './stratum.ts'
-import { levelOf, type SubjectKey } from './subject-hash.ts'
+import { countLeadingZeros, type SubjectKey } from './subject-hash.ts'
 
 /** The results of the subjects of one variation. */
 export interface Arm extends Outcomes, Totals {
@@ -21,7 +21,7 @@ export interface CountedStratum {
   readonly subjects: readonly Subjects[]
 }
 
-export interface Counted {
+export interface SubjectCounts {
   readonly strata: readonly CountedStratum[]
   /** Distinct subjects of the sample. */
   readonly subjects: number
@@ -37,7 +37,7 @@ export interface Counted {
  * buckets, regardless of whether their subjects return. The result excludes these buckets, so the variations stay
  * comparable, and all later events count.
  */
-export function countSubjects(sample: ComparisonSample, variations: number): Counted {
+export function countSubjects(sample: ComparisonSample, variations: number): SubjectCounts {
   const { strata } = sample
   const observations = sample.served.flatMap((set) => set.inOrder())
   const lastAt = strata.map(() => 0)
@@ -58,11 +58,11 @@ export function countSubjects(sample: ComparisonSample, variations: number): Cou
   const switched = new Set<SubjectKey>()
   for (const observation of observations) {
     const { key, stratum, at } = observation
-    const variation = sample.variationOf(observation)
+    const variation = sample.findVariation(observation)
     const held = first.get(key)
     if (held) {
       const isKnown = [held.stratum, stratum].every((index) => strata[index]?.bucketing !== anyBucketing)
-      if (isKnown && !isSameHash(held, stratum) && sample.variationOf(held) !== variation) switched.add(key)
+      if (isKnown && !isSameHash(held, stratum) && sample.findVariation(held) !== variation) switched.add(key)
       continue
     }
     first.set(key, observation)
@@ -72,7 +72,7 @@ export function countSubjects(sample: ComparisonSample, variations: number): Cou
 }
 
 /** Returns the subjects of a bandit by their first variation, because it changes the weights continuously. */
-export function firstServed({ served }: Pick<ComparisonSample, 'served'>): Subjects[] {
+export function groupByFirstVariation({ served }: Pick<ComparisonSample, 'served'>): Subjects[] {
   const first = new Map<SubjectKey, { readonly at: number; readonly variation: number }>()
   for (const [variation, set] of served.entries())
     for (const { key, at } of set.inOrder())
@@ -83,7 +83,7 @@ export function firstServed({ served }: Pick<ComparisonSample, 'served'>): Subje
 }
 
 /** Adds up the results of subjects. Excludes subjects whose window is still open. */
-export function armOf(
+export function summarizeArm(
   sample: ComparisonSample,
   subjects: Subjects,
   event: { readonly place: number } & OutcomeEvent,
@@ -94,13 +94,13 @@ export function armOf(
   const converted = sample.converted[event.place] as Observations
   const arm = { n: 0, x: 0, sum: 0, sumSquares: 0, capped: 0 }
   for (const [key, servedAt] of subjects) {
-    if (servedAt + windowSeconds > nowMs / 1_000 || levelOf(key) < converted.level) continue
+    if (servedAt + windowSeconds > nowMs / 1_000 || countLeadingZeros(key) < converted.level) continue
     arm.n++
     if (event.kind === 'conversion') {
       if (converted.has(key)) arm.x++
       continue
     }
-    const totals = [...sample.totalsOf(key)].filter((one) => one.event === event.place)
+    const totals = [...sample.listTotals(key)].filter((one) => one.event === event.place)
     if (totals.length > 0) arm.x++
     const total = totals.reduce((sum, one) => sum + one.total, 0)
     const counted = Math.max(-cap, Math.min(cap, total))

@@ -4,8 +4,8 @@ import { Findings } from './findings.ts'
 import { Observations } from './observations.ts'
 import type { Chunk, Entry } from './sample-chunk.ts'
 import { SampleLog } from './sample-log.ts'
-import { anyBucketing, nameOfStratum, rangeAt, type Stratum } from './stratum.ts'
-import { keyOf, levelOf, type SubjectHash, type SubjectKey } from './subject-hash.ts'
+import { anyBucketing, formatStratumName, rangeAt, type Stratum } from './stratum.ts'
+import { countLeadingZeros, type SubjectHash, type SubjectKey, toSubjectKey } from './subject-hash.ts'
 import { subjectRatioEvidence } from './subject-ratio.ts'
 import { type SubjectTotals, TotalsTable } from './totals-table.ts'
 
@@ -90,14 +90,14 @@ export class ComparisonSample {
 
   /** Records that a subject was served. Returns false if there are too many strata. */
   expose(stratum: Stratum, { variation, hash, bucket }: SampledSubject, at: number): boolean {
-    const index = this.#indexOf(stratum)
+    const index = this.#resolveIndex(stratum)
     if (index === undefined) return false
-    const key = keyOf(hash)
+    const key = toSubjectKey(hash)
     const set = this.#isBandit ? variation : 0
     const observations = this.served[set] as Observations
     let time = at
     for (const known of observations.of(key)) {
-      if (this.#isBandit || this.variationOf(known) === variation) return true
+      if (this.#isBandit || this.findVariation(known) === variation) return true
       // Times are whole seconds. The order determines the variation for which the subject counts.
       time = Math.max(time, known.at + 1)
     }
@@ -107,11 +107,11 @@ export class ComparisonSample {
 
   /** Records an event of a subject. Returns false if there are too many strata. */
   track(stratum: Stratum, subject: SampledSubject, event: SampledEvent, at: number): boolean {
-    const index = this.#indexOf(stratum)
+    const index = this.#resolveIndex(stratum)
     if (index === undefined) return false
-    const key = keyOf(subject.hash)
+    const key = toSubjectKey(subject.hash)
     const served = this.served[this.#isBandit ? subject.variation : 0] as Observations
-    if (levelOf(key) >= served.level) {
+    if (countLeadingZeros(key) >= served.level) {
       const servedAt = this.servedAt(key)
       // Another node can still report an earlier evaluation.
       if (servedAt === undefined || at < servedAt - slackSeconds) this.#wait({ stratum, subject, event, at })
@@ -138,11 +138,11 @@ export class ComparisonSample {
     return logE
   }
 
-  variationOf({ stratum, bucket, at }: { stratum: number; bucket: number; at: number }): number {
+  findVariation({ stratum, bucket, at }: { stratum: number; bucket: number; at: number }): number {
     return rangeAt(this.strata[stratum] as Stratum, bucket, at).variation
   }
 
-  totalsOf(key: SubjectKey): Iterable<SubjectTotals> {
+  listTotals(key: SubjectKey): Iterable<SubjectTotals> {
     return this.#totals.of(key)
   }
 
@@ -154,7 +154,7 @@ export class ComparisonSample {
   /** Returns the number of subjects that have had a variation until a time. An estimate if the sample is full. */
   subjectsUntil(variation: number, seconds: number): number {
     const served = this.served[0] as Observations
-    const found = served.all().filter((one) => one.at <= seconds && this.variationOf(one) === variation)
+    const found = served.all().filter((one) => one.at <= seconds && this.findVariation(one) === variation)
     return new Set(found.map(({ key }) => key)).size * 2 ** served.level
   }
 
@@ -170,8 +170,8 @@ export class ComparisonSample {
 
   /** True if the sample would have this subject, had it been served. */
   isUnserved({ hash }: SampledSubject): boolean {
-    const key = keyOf(hash)
-    return levelOf(key) >= (this.served[0] as Observations).level && this.servedAt(key) === undefined
+    const key = toSubjectKey(hash)
+    return countLeadingZeros(key) >= (this.served[0] as Observations).level && this.servedAt(key) === undefined
   }
 
   /** Returns whether any program reported the event with this index with an amount. */
@@ -195,16 +195,16 @@ export class ComparisonSample {
 
   /** Merges the published data of another run. */
   take(writer: string, { stratum, levels, entries }: Chunk): void {
-    const index = this.#indexOf(stratum)
+    const index = this.#resolveIndex(stratum)
     const sets = [...this.served, ...this.converted]
     if (index === undefined || levels.length !== sets.length) return
     for (const [set, level] of levels.entries()) sets[set]?.raise(level)
     for (const entry of entries) {
       this.#noteLast(entry)
       if ('event' in entry) {
-        if (levelOf(keyOf(entry.hash)) >= (this.served[0] as Observations).level)
+        if (countLeadingZeros(toSubjectKey(entry.hash)) >= (this.served[0] as Observations).level)
           this.#totals.put(`${writer}.${index}`, entry)
-      } else sets[entry.set]?.add({ key: keyOf(entry.hash), stratum: index, bucket: entry.bucket, at: entry.at })
+      } else sets[entry.set]?.add({ key: toSubjectKey(entry.hash), stratum: index, bucket: entry.bucket, at: entry.at })
     }
   }
 
@@ -216,7 +216,7 @@ export class ComparisonSample {
     const level = (this.served[0] as Observations).level
     if (level > this.#totalsLevel) {
       this.#totalsLevel = level
-      this.#totals.retain((key) => levelOf(key) >= level)
+      this.#totals.retain((key) => countLeadingZeros(key) >= level)
     }
     const levels = this.#levels()
     const named = (
@@ -228,7 +228,7 @@ export class ComparisonSample {
   }
 
   #record(index: number, { hash, bucket }: SampledSubject, { place, value }: SampledEvent, at: number): void {
-    const key = keyOf(hash)
+    const key = toSubjectKey(hash)
     if (value === undefined) {
       const observations = this.converted[place] as Observations
       for (const known of observations.of(key))
@@ -266,10 +266,10 @@ export class ComparisonSample {
     if (this.#early.length >= 2 * earlyMax) this.#early = this.#early.slice(-earlyMax)
   }
 
-  #indexOf(stratum: Stratum): number | undefined {
+  #resolveIndex(stratum: Stratum): number | undefined {
     const known = this.#indexes.get(stratum)
     if (known !== undefined) return known
-    const name = nameOfStratum(stratum)
+    const name = formatStratumName(stratum)
     let index = this.#names.indexOf(name)
     if (index < 0) {
       if (this.strata.length === strataMax) return undefined

@@ -44,12 +44,12 @@ export function storedOrigin(ruleset: Pick<Ruleset, 'lastWrites'>): FindOrigin {
 }
 
 export interface ComparisonDeps {
-  readonly originOf: FindOrigin
+  readonly findOrigin: FindOrigin
   readonly sha256: Sha256
 }
 
 /** Returns the comparison of a flag's experiment in an environment, or undefined without one. */
-export function experimentIn(flag: Flag, environment: string, sha256: Sha256): Comparison | undefined {
+export function findExperimentComparison(flag: Flag, environment: string, sha256: Sha256): Comparison | undefined {
   const { experiment, createdAt } = flag
   return experiment && comparison('experiment', flag, [environment, createdAt, experiment], experiment.events, sha256)
 }
@@ -58,20 +58,20 @@ export function experimentIn(flag: Flag, environment: string, sha256: Sha256): C
  * Returns the comparison for the guards of a rollout, which checks whether subjects have an event at all. Undefined
  * without guards.
  */
-export function guardedIn(
+export function findGuardComparison(
   flag: Flag,
   environment: string,
-  { originOf, sha256 }: ComparisonDeps,
+  { findOrigin, sha256 }: ComparisonDeps,
 ): Comparison | undefined {
-  const guards = guardsIn(flag, environment)
+  const guards = listActiveGuards(flag, environment)
   if (guards.length === 0) return undefined
   const events = new Map<string, OutcomeEvent>()
   for (const { event, better = 'down' } of guards) events.set(event, { name: event, kind: 'conversion', better })
   const all = [...events.values()]
   // A user who enables a rollout again after a guard has stopped it starts without evidence. All other changes keep it.
-  const { key, createdAt, ...written } = originOf(flag, environment)
+  const { key, createdAt, ...written } = findOrigin(flag, environment)
   const since = guards.map((guard) => (guard.then === 'off' ? written.switch : (written.began ?? written.targeting)))
-  const endsMs = endMsOf(findDefaultRollout(flag, environment) as Rollout)
+  const endsMs = findEndMs(findDefaultRollout(flag, environment) as Rollout)
   const epoch = [environment, createdAt, 'guards', all, since]
   return { ...comparison('guards', { ...flag, key }, epoch, all, sha256), endsMs }
 }
@@ -86,21 +86,21 @@ export interface StepComparison extends Comparison {
 }
 
 /** Returns the current step's comparison, or undefined if no further step is waiting. */
-export function stepIn(
+export function findStepComparison(
   flag: Flag,
   environment: string,
-  { originOf, sha256 }: ComparisonDeps,
+  { findOrigin, sha256 }: ComparisonDeps,
 ): StepComparison | undefined {
   const rollout = findDefaultRollout(flag, environment)
   if (!rollout?.waitingSteps || listPendingSteps(rollout, 0).length === 0) return undefined
   const owner = listOverridingEnvironments(flag, 'fallthrough').includes(environment) ? environment : defaultEnvironment
-  const { key, switch: switched = '', targeting = '', edited = targeting } = originOf(flag, owner)
+  const { key, switch: switched = '', targeting = '', edited = targeting } = findOrigin(flag, owner)
   const startMs = stampToWallMs(switched > edited ? switched : edited)
   const counted = comparison('step', { ...flag, key }, [owner, 'step', switched, edited], [], sha256)
   return { ...counted, steps: rollout.waitingSteps, owner, startMs }
 }
 
-function endMsOf({ weights, schedule = [] }: Rollout): number | undefined {
+function findEndMs({ weights, schedule = [] }: Rollout): number | undefined {
   const last = schedule.at(-1)
   const isDivided = (last?.weights ?? weights).filter(({ weight }) => weight > 0).length > 1
   if (isDivided) return undefined
@@ -116,19 +116,19 @@ export function hasEnded({ endsMs }: Pick<Comparison, 'endsMs'>, nowMs: number):
 const lateEvidenceMs = 60_000
 
 /** Returns the wall clock time until which guards act on a comparison's data. */
-export function judgedUntilMs({ endsMs = Number.POSITIVE_INFINITY }: Comparison): number {
+export function findGuardDeadlineMs({ endsMs = Number.POSITIVE_INFINITY }: Comparison): number {
   return endsMs + lateEvidenceMs
 }
 
 /** Returns the active guards in an environment. */
-export function guardsIn(flag: Flag, environment: string): readonly Guard[] {
+export function listActiveGuards(flag: Flag, environment: string): readonly Guard[] {
   return findDefaultRollout(flag, environment)?.guards ?? []
 }
 
 /**
  * Returns the comparison of a bandit in an environment, or undefined without one. It continues when the weights change.
  */
-export function banditIn(flag: Flag, environment: string, sha256: Sha256): Comparison | undefined {
+export function findBanditComparison(flag: Flag, environment: string, sha256: Sha256): Comparison | undefined {
   const bandit = findDefaultRollout(flag, environment)?.bandit
   if (!bandit) return undefined
   const { event: name, better = 'up', windowMs } = bandit
@@ -137,13 +137,13 @@ export function banditIn(flag: Flag, environment: string, sha256: Sha256): Compa
 }
 
 /** Returns all comparisons of a flag in an environment. */
-export function comparisonsOf(flag: Flag, environment: string, deps: ComparisonDeps): readonly Comparison[] {
+export function listFlagComparisons(flag: Flag, environment: string, deps: ComparisonDeps): readonly Comparison[] {
   const { sha256 } = deps
   return [
-    experimentIn(flag, environment, sha256),
-    guardedIn(flag, environment, deps),
-    banditIn(flag, environment, sha256),
-    stepIn(flag, environment, deps),
+    findExperimentComparison(flag, environment, sha256),
+    findGuardComparison(flag, environment, deps),
+    findBanditComparison(flag, environment, sha256),
+    findStepComparison(flag, environment, deps),
   ].filter((comparison) => comparison !== undefined)
 }
 

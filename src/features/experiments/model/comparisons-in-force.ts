@@ -4,18 +4,18 @@ import type { Flag, FlagDefinition, Serve } from '../../../evaluation/model/mode
 import type { Ruleset } from '../../../evaluation/ruleset/ruleset.ts'
 import type { ComparisonDeps } from './comparison.ts'
 import {
-  banditIn,
   type Comparison,
-  experimentIn,
-  guardedIn,
-  judgedUntilMs,
+  findBanditComparison,
+  findExperimentComparison,
+  findGuardComparison,
+  findGuardDeadlineMs,
+  findStepComparison,
   type Sha256,
-  stepIn,
   storedOrigin,
 } from './comparison.ts'
 
 /** A rollout with guards, a bandit or waiting steps in one environment. */
-export interface Compared {
+export interface ComparedRollout {
   readonly flag: Flag
   readonly environment: string
   /** The id of its comparison. */
@@ -24,25 +24,25 @@ export interface Compared {
 
 export interface InForce {
   /** All flags with comparisons, in each of their environments. */
-  readonly compared: readonly Omit<Compared, 'id'>[]
+  readonly compared: readonly Omit<ComparedRollout, 'id'>[]
   /** The ids of all comparisons. */
   readonly ids: ReadonlySet<string>
-  readonly guarded: readonly Compared[]
-  readonly bandits: readonly Compared[]
+  readonly guarded: readonly ComparedRollout[]
+  readonly bandits: readonly ComparedRollout[]
   /** The releases whose next step waits, in each environment that serves them. */
-  readonly waiting: readonly Compared[]
+  readonly waiting: readonly ComparedRollout[]
 }
 
 interface Found {
-  readonly compared: Omit<Compared, 'id'>[]
+  readonly compared: Omit<ComparedRollout, 'id'>[]
   readonly ids: Set<string>
-  readonly guarded: Compared[]
-  readonly bandits: Compared[]
-  readonly waiting: Compared[]
+  readonly guarded: ComparedRollout[]
+  readonly bandits: ComparedRollout[]
+  readonly waiting: ComparedRollout[]
 }
 
 /** The active comparisons of all flags and environments. Updated when the ruleset changes or one of them ends. */
-export class ComparisonsInForce {
+export class ActiveComparisons {
   readonly #ruleset: Pick<Ruleset, 'flags' | 'namespaces' | 'lastWrites' | 'others'>
   readonly #deps: ComparisonDeps
   /** By the list of a namespace, which stays the same while its flags do. */
@@ -54,10 +54,10 @@ export class ComparisonsInForce {
   constructor(
     ruleset: Pick<Ruleset, 'flags' | 'namespaces' | 'lastWrites' | 'others'>,
     sha256: Sha256,
-    originOf = storedOrigin(ruleset),
+    findOrigin = storedOrigin(ruleset),
   ) {
     this.#ruleset = ruleset
-    this.#deps = { originOf, sha256 }
+    this.#deps = { findOrigin, sha256 }
   }
 
   /** Returns the comparisons for a version of the ruleset. */
@@ -73,9 +73,9 @@ export class ComparisonsInForce {
   }
 
   #findActiveGuards(flag: Flag, environment: string, nowMs: number): Comparison | undefined {
-    const guards = guardedIn(flag, environment, this.#deps)
-    if (!guards || nowMs >= judgedUntilMs(guards)) return undefined
-    this.#nextEndMs = Math.min(this.#nextEndMs, judgedUntilMs(guards))
+    const guards = findGuardComparison(flag, environment, this.#deps)
+    if (!guards || nowMs >= findGuardDeadlineMs(guards)) return undefined
+    this.#nextEndMs = Math.min(this.#nextEndMs, findGuardDeadlineMs(guards))
     return guards
   }
 
@@ -89,10 +89,10 @@ export class ComparisonsInForce {
   }
 
   #collect(flag: Flag, environment: string, nowMs: number, { compared, ids, guarded, bandits, waiting }: Found): void {
-    const experiment = experimentIn(flag, environment, this.#deps.sha256)
+    const experiment = findExperimentComparison(flag, environment, this.#deps.sha256)
     const guards = this.#findActiveGuards(flag, environment, nowMs)
-    const bandit = banditIn(flag, environment, this.#deps.sha256)
-    const step = stepIn(flag, environment, this.#deps)
+    const bandit = findBanditComparison(flag, environment, this.#deps.sha256)
+    const step = findStepComparison(flag, environment, this.#deps)
     for (const comparison of [experiment, guards, bandit, step]) if (comparison) ids.add(comparison.id)
     if (experiment ?? guards ?? bandit) compared.push({ flag, environment })
     if (guards) guarded.push({ flag, environment, id: guards.id })

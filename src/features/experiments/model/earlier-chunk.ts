@@ -1,7 +1,7 @@
 import type { Compared } from './comparison.ts'
 import type { Chunk, Entry } from './sample-chunk.ts'
 import { anyBucketing, type Stratum } from './stratum.ts'
-import { subjectHash } from './subject-hash.ts'
+import { hashSubject } from './subject-hash.ts'
 
 /*
  * Registers of 0.1.0, which stored the variation of a subject instead of the bucket. Numbers are big-endian.
@@ -34,8 +34,8 @@ export function decodeEarlierChunk(bytes: Uint8Array, comparison: Compared): Chu
     if (end > bytes.length) return undefined
     const subjectAt = isEvent ? at + 2 : at
     const variation = view.getUint8(subjectAt)
-    const hash = subjectHash(bytes.subarray(subjectAt + 1, subjectAt + 7).toHex())
-    const bucket = isBandit ? 0 : bucketOf(variation, weights, hash)
+    const hash = hashSubject(bytes.subarray(subjectAt + 1, subjectAt + 7).toHex())
+    const bucket = isBandit ? 0 : pickBucket(variation, weights, hash)
     const place = view.getUint8(at + 1)
     const timesAt = subjectAt + 7
     if (!isEvent) entries.push({ set: isBandit ? variation : 0, hash, bucket, at: view.getUint32(timesAt) })
@@ -62,7 +62,7 @@ function stratumWith(weights: readonly number[]): Stratum {
 }
 
 /** Returns a bucket with the variation. All subjects together have the same distribution as before. */
-function bucketOf(variation: number, weights: readonly number[], hash: string): number {
+function pickBucket(variation: number, weights: readonly number[], hash: string): number {
   const from = weights.slice(0, variation).reduce((sum, weight) => sum + weight, 0)
   return from + (Number.parseInt(hash.slice(-4), 16) % Math.max(1, weights[variation] ?? 0))
 }

@@ -5,7 +5,7 @@ import { outcomesMin, subjectsMin } from './statistics/difference.ts'
 const weekMs = 7 * 86_400_000
 
 /** Returns the result of the first event as a sentence, for readers without knowledge of statistics. */
-export function verdictOf(report: Omit<ExperimentReport, 'verdict'>, runningMs: number): string {
+export function describeVerdict(report: Omit<ExperimentReport, 'verdict'>, runningMs: number): string {
   const { events, control, sampleRatio, subjects } = report
   const [event] = events
   if (subjects === 0 || !event) return 'No user has received a variation yet.'
@@ -22,13 +22,13 @@ export function verdictOf(report: Omit<ExperimentReport, 'verdict'>, runningMs: 
   const open = known.filter((variation) => !isProven(variation))
   if (proven.length === 0)
     return `No significant difference in "${event.name}" yet. If there is one, it is at most ${largest(open, event)}.`
-  const sentences = proven.map((variation) => sentenceOf(variation, event, control))
+  const sentences = proven.map((variation) => describeDifference(variation, event, control))
   if (open.length > 0)
     sentences.push(
-      `No significant difference for ${namesOf(open)} yet. If there is one, it is at most ${largest(open, event)}.`,
+      `No significant difference for ${formatNames(open)} yet. If there is one, it is at most ${largest(open, event)}.`,
     )
   const unknown = others.filter(({ difference }) => difference === undefined)
-  if (unknown.length > 0) sentences.push(`Not enough data for ${namesOf(unknown)} yet.`)
+  if (unknown.length > 0) sentences.push(`Not enough data for ${formatNames(unknown)} yet.`)
   if (runningMs < weekMs) sentences.push('The experiment has not covered all days of a week yet.')
   return sentences.join(' ')
 }
@@ -37,7 +37,7 @@ function isProven({ difference }: VariationReport): boolean {
   return difference !== undefined && (difference.low > 0 || difference.high < 0)
 }
 
-function sentenceOf({ variation, difference }: VariationReport, event: EventReport, control: string): string {
+function describeDifference({ variation, difference }: VariationReport, event: EventReport, control: string): string {
   const { low = 0, high = 0 } = difference ?? {}
   const isHigher = low > 0
   const [least, most] = isHigher ? [low, high] : [-high, -low]
@@ -62,6 +62,6 @@ function round(value: number, { kind }: EventReport): number {
   return Number((kind === 'conversion' ? value * 100 : value).toPrecision(2))
 }
 
-function namesOf(variations: readonly VariationReport[]): string {
+function formatNames(variations: readonly VariationReport[]): string {
   return variations.map(({ variation }) => `"${variation}"`).join(' and ')
 }

@@ -1,6 +1,6 @@
 import type { Flag, Guard } from '../../../evaluation/model/model.ts'
-import { assignmentsAt, tally } from './assignments.ts'
-import { type Comparison, guardsIn } from './comparison.ts'
+import { assignmentsAt, tallyAssignments } from './assignments.ts'
+import { type Comparison, listActiveGuards } from './comparison.ts'
 import type { ComparisonSample } from './comparison-sample.ts'
 import type { Observations } from './observations.ts'
 import type { Outcomes } from './statistics/difference.ts'
@@ -39,7 +39,7 @@ export function reportGuards(
   const served = subjectsWith(sample, sample.served[0], size)
   const affected = sample.converted.map((set) => subjectsWith(sample, set, size))
   const assignments = comparison.events.map((_, place) => assignmentsAt(sample, place))
-  return guardsIn(flag, environment).flatMap((guard) => {
+  return listActiveGuards(flag, environment).flatMap((guard) => {
     const { event, against, better = 'down', worseBy = { relative: 0 }, confidence = 0.99, minSubjects = 0 } = guard
     const place = comparison.events.findIndex(({ name }) => name === event)
     const control = comparison.variations.indexOf(against)
@@ -47,14 +47,14 @@ export function reportGuards(
     const alpha = (1 - confidence) / (comparison.variations.length - 1)
     return comparison.variations.flatMap((variation, index) => {
       if (index === control) return []
-      const tallies = tally(assignments[place] ?? [], { control, variation: index }, restartEvery)
-      const armOf = (arm: number): Outcomes => {
+      const tallies = tallyAssignments(assignments[place] ?? [], { control, variation: index }, restartEvery)
+      const toOutcomes = (arm: number): Outcomes => {
         const n = served[arm] ?? 0
         const x = affected[place]?.[arm] ?? 0
         // Both are estimates from different samples.
         return { n: Math.max(n, x), x }
       }
-      const arms = { control: armOf(control), variation: armOf(index) }
+      const arms = { control: toOutcomes(control), variation: toOutcomes(index) }
       const { logE, enough } = guardEvidence(tallies, { worseBy, better, alpha, minSubjects, served: arms })
       const level = sample.converted[place]?.level ?? 0
       const name = JSON.stringify([event, better, against, variation, worseBy, confidence])
@@ -81,6 +81,6 @@ export function reportGuards(
  */
 function subjectsWith(sample: ComparisonSample, set: Observations | undefined, variations: number): number[] {
   const subjects = Array.from({ length: variations }, () => new Set<SubjectKey>())
-  for (const observation of set?.all() ?? []) subjects[sample.variationOf(observation)]?.add(observation.key)
+  for (const observation of set?.all() ?? []) subjects[sample.findVariation(observation)]?.add(observation.key)
   return subjects.map(({ size }) => size * 2 ** (set?.level ?? 0))
 }

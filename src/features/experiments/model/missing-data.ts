@@ -5,13 +5,13 @@ import { type Cell, clientReason, missingReason } from '../../../counters/evalua
 import { parseInstant } from '../../../evaluation/compile/time/instant.ts'
 import { getEffectiveSettings } from '../../../evaluation/model/effective-settings.ts'
 import type { Flag } from '../../../evaluation/model/model.ts'
-import { clientsOf } from '../../usage/model/clients.ts'
+import { parseClients } from '../../usage/model/clients.ts'
 import type { TakeCount } from '../../usage/model/read-counts.ts'
 import type { Usage } from '../../usage/model/usage.ts'
 import type { Comparison } from './comparison.ts'
-import type { Compared } from './comparisons-in-force.ts'
+import type { ComparedRollout } from './comparisons-in-force.ts'
 import type { OutcomeTracker } from './outcome-tracker.ts'
-import type { Received } from './received.ts'
+import type { ReceivedData } from './received.ts'
 
 /** Evaluations without exposures, and users without an event, from which on a comparison probably lacks data. */
 const evaluationsMin = 10
@@ -49,13 +49,13 @@ export function* findMissingData(
   now: Now,
 ): Generator<undefined, MissingData[]> {
   if (compared.length === 0) return []
-  const evaluated = yield* evaluationsOf(compared, usage, now)
+  const evaluated = yield* countEvaluations(compared, usage, now)
   const missing: MissingData[] = []
   for (const { flag, environment } of compared) {
     const { namespace, key } = flag
-    const used = evaluated.get(nameOf(namespace, environment, key)) ?? { evaluations: 0, clients: new Set() }
+    const used = evaluated.get(toFlagId(namespace, environment, key)) ?? { evaluations: 0, clients: new Set() }
     for (const received of outcomes.received(flag, environment, now.wallMs)) {
-      const found = leftOutOf(received) ?? causeOf(received, used, hasPercentage(flag, environment))
+      const found = explainLeftOut(received) ?? findCause(received, used, hasPercentage(flag, environment))
       if (found) missing.push({ namespace, key, environment, kind: received.kind, ...found })
     }
     yield
@@ -65,15 +65,15 @@ export function* findMissingData(
 
 /** Returns the names of the API keys that have evaluated each of these flags, by comparison. */
 export function* findServices(
-  compared: readonly Compared[],
+  compared: readonly ComparedRollout[],
   usage: Usage,
   now: Now,
 ): Steps<ReadonlyMap<string, readonly string[]>> {
-  const evaluated = yield* evaluationsOf(compared, usage, now)
+  const evaluated = yield* countEvaluations(compared, usage, now)
   return new Map(
     compared.map(({ id, flag, environment }) => [
       id,
-      clientsOf(evaluated.get(nameOf(flag.namespace, environment, flag.key))?.clients ?? []).services,
+      parseClients(evaluated.get(toFlagId(flag.namespace, environment, flag.key))?.clients ?? []).services,
     ]),
   )
 }
@@ -87,7 +87,7 @@ function hasPercentage(flag: Flag, environment: string): boolean {
 }
 
 /** Returns why a comparison leaves out many users. A few are normal, because some addresses have many visitors. */
-export function leftOutOf({ subjects = 0, leftOut }: Received): Cause | undefined {
+export function explainLeftOut({ subjects = 0, leftOut }: ReceivedData): Cause | undefined {
   const byAddress = leftOut('address')
   const byAttributes = leftOut('attributes')
   if (byAddress >= Math.max(evaluationsMin, subjects)) {
@@ -99,7 +99,7 @@ export function leftOutOf({ subjects = 0, leftOut }: Received): Cause | undefine
   return { missing: 'events', message }
 }
 
-function causeOf({ subjects, unserved, events }: Received, used: Evaluated, isSplit: boolean): Cause | undefined {
+function findCause({ subjects, unserved, events }: ReceivedData, used: Evaluated, isSplit: boolean): Cause | undefined {
   if (subjects === undefined) {
     const message = `Not counted: the cluster already compares the maximum of ${sampledVariationsMax} variations. End another experiment or rollout.`
     return used.evaluations >= evaluationsMin ? { missing: 'exposures', message } : undefined
@@ -114,14 +114,14 @@ function causeOf({ subjects, unserved, events }: Received, used: Evaluated, isSp
     const message = `No user got "${unserved}", with which the others are compared. Give it a share of the users.`
     return { missing: 'exposures', message }
   }
-  const message = events.map(silenceOf).find((text) => text !== undefined)
+  const message = events.map(explainMissingEvent).find((text) => text !== undefined)
   return message === undefined ? undefined : { missing: 'events', message }
 }
 
 /** Returns why a comparison has no users. */
-function unexposed(events: Received['events'], { evaluations, clients }: Evaluated): Cause | undefined {
+function unexposed(events: ReceivedData['events'], { evaluations, clients }: Evaluated): Cause | undefined {
   // Keys for one environment read this message, and see no names of other keys.
-  const families = clientsOf(clients).clients
+  const families = parseClients(clients).clients
   const by = families.length === 0 ? '' : ` by ${families.join(', ')}`
   if (evaluations >= evaluationsMin)
     return {
@@ -137,7 +137,7 @@ function unexposed(events: Received['events'], { evaluations, clients }: Evaluat
 }
 
 /** Returns why an event is missing, or undefined if it is not. */
-function silenceOf(event: Received['events'][number]): string | undefined {
+function explainMissingEvent(event: ReceivedData['events'][number]): string | undefined {
   const { name, hasSubjects, lacksAmounts, arrives, similar, missingSince } = event
   if (missingSince !== undefined) {
     const since = new Date(missingSince * 1_000).toISOString()
@@ -152,7 +152,7 @@ function silenceOf(event: Received['events'][number]): string | undefined {
 }
 
 /** Returns the evaluations of each flag since its last change, because the comparison can be new. */
-function* evaluationsOf(
+function* countEvaluations(
   compared: readonly ComparedFlag[],
   usage: Usage,
   now: Now,
@@ -161,11 +161,11 @@ function* evaluationsOf(
   const sinceMs = new Map(
     compared.map(({ flag, environment }) => {
       const isNew = flag.createdAt === flag.updatedAt
-      return [nameOf(flag.namespace, environment, flag.key), isNew ? 0 : (parseInstant(flag.updatedAt) ?? 0)]
+      return [toFlagId(flag.namespace, environment, flag.key), isNew ? 0 : (parseInstant(flag.updatedAt) ?? 0)]
     }),
   )
-  const takerOf = ({ namespace, environment, flag, reason, variation }: Cell): TakeCount | undefined => {
-    const name = nameOf(namespace, environment, flag)
+  const selectCell = ({ namespace, environment, flag, reason, variation }: Cell): TakeCount | undefined => {
+    const name = toFlagId(namespace, environment, flag)
     const fromMs = sinceMs.get(name)
     if (fromMs === undefined || reason === missingReason || reason === 'DISABLED') return undefined
     const used = found.get(name) ?? { evaluations: 0, clients: new Set() }
@@ -181,11 +181,11 @@ function* evaluationsOf(
     toMs: Number.POSITIVE_INFINITY,
     hoursFromMs: fromMs,
     minutesFromMs: fromMs,
-    takerOf,
+    selectCell,
   })
   return found
 }
 
-function nameOf(namespace: string, environment: string, key: string): string {
+function toFlagId(namespace: string, environment: string, key: string): string {
   return `${namespace}|${environment}|${key}`
 }

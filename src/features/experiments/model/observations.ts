@@ -1,4 +1,4 @@
-import { levelOf, type SubjectKey } from './subject-hash.ts'
+import { countLeadingZeros, type SubjectKey } from './subject-hash.ts'
 import { SubjectRows } from './subject-rows.ts'
 
 /** The column after the key. The tag of a row has the stratum and the bucket. */
@@ -46,7 +46,7 @@ export class Observations {
 
   /** Keeps the earliest time. Returns false if the subject is not in the sample. */
   add({ key, stratum, bucket, at }: Observation): boolean {
-    if (levelOf(key) < this.#level) return false
+    if (countLeadingZeros(key) < this.#level) return false
     const tag = stratum * bucketPlaces + bucket
     let row = this.#rows.find(key)
     while (row >= 0 && this.#rows.tagAt(row) !== tag) row = this.#rows.find(key, row)
@@ -55,7 +55,7 @@ export class Observations {
       this.#rows.setWord(row, time, at)
     } else if (at < this.#rows.word(row, time)) this.#rows.setWord(row, time, at)
     while (this.#rows.size > this.#sizeMax) this.raise(this.#level + 1)
-    return levelOf(key) >= this.#level
+    return countLeadingZeros(key) >= this.#level
   }
 
   has(key: SubjectKey): boolean {
@@ -78,10 +78,10 @@ export class Observations {
   /** Reduces the sample to the subjects of this level. */
   raise(level: number): void {
     while (this.#level < level) {
-      const removed = this.all().filter(({ key }) => levelOf(key) === this.#level)
+      const removed = this.all().filter(({ key }) => countLeadingZeros(key) === this.#level)
       if (removed.length > 0) this.#onRemoved(sorted(removed), this.#level)
       this.#level++
-      this.#rows.retain((row) => levelOf(this.#rows.keyAt(row)) >= this.#level)
+      this.#rows.retain((row) => countLeadingZeros(this.#rows.keyAt(row)) >= this.#level)
     }
   }
 

@@ -6,18 +6,18 @@ import type { Evaluation, Flag, FlagDefinition } from '../../../evaluation/model
 import { exposureEvent } from '../../../evaluation/model/names.ts'
 import type { CompiledFlag, Ruleset } from '../../../evaluation/ruleset/ruleset.ts'
 import { ArrivedEvents } from './arrived-events.ts'
-import { armOf, firstServed, type Subjects } from './compare.ts'
+import { groupByFirstVariation, type Subjects, summarizeArm } from './compare.ts'
 import type { ComparisonDeps, StepComparison } from './comparison.ts'
 import {
-  banditIn,
   type Comparison,
-  comparisonsOf,
-  experimentIn,
-  guardedIn,
+  findBanditComparison,
+  findExperimentComparison,
+  findGuardComparison,
+  findGuardDeadlineMs,
+  findStepComparison,
   hasEnded,
-  judgedUntilMs,
+  listFlagComparisons,
   type Sha256,
-  stepIn,
   storedOrigin,
 } from './comparison.ts'
 import { ComparisonSample } from './comparison-sample.ts'
@@ -25,13 +25,13 @@ import { mayCompare } from './comparisons-in-force.ts'
 import type { ExperimentReport } from './experiment-report.ts'
 import { type GuardReport, reportGuards } from './guard-report.ts'
 import { type LeftOutCause, LeftOutSubjects } from './left-out-subjects.ts'
-import { type Received, receivedBy } from './received.ts'
+import { type ReceivedData, summarizeReceived } from './received.ts'
 import { reportExperiment } from './report-experiment.ts'
 import type { Samples, ServedSubject } from './samples.ts'
 import { splitBatch } from './split-batch.ts'
 import type { Outcomes } from './statistics/difference.ts'
-import { partOfRamp, pooled, type Stratum, stratumOf } from './stratum.ts'
-import { subjectHash } from './subject-hash.ts'
+import { createStratum, partOfRamp, pooled, type Stratum } from './stratum.ts'
+import { hashSubject } from './subject-hash.ts'
 
 type Watchers = ReadonlyMap<string, readonly CompiledFlag[]>
 
@@ -65,11 +65,11 @@ export class OutcomeTracker implements OutcomeObserver {
     ruleset: Ruleset,
     samples: Samples,
     sha256: Sha256,
-    { arrived = new ArrivedEvents(''), leftOut = new LeftOutSubjects(''), originOf = storedOrigin(ruleset) } = {},
+    { arrived = new ArrivedEvents(''), leftOut = new LeftOutSubjects(''), findOrigin = storedOrigin(ruleset) } = {},
   ) {
     this.#ruleset = ruleset
     this.#samples = samples
-    this.#deps = { originOf, sha256 }
+    this.#deps = { findOrigin, sha256 }
     this.#arrived = arrived
     this.#leftOut = leftOut
   }
@@ -77,7 +77,7 @@ export class OutcomeTracker implements OutcomeObserver {
   served(flag: CompiledFlag, assignment: Assignment, nowMs: number, trust: Trust = {}): void {
     for (const served of this.#servedBy(flag, assignment, nowMs, trust)) this.#samples.expose(served, nowMs)
     if (trust.decides !== false) return
-    const deciding = this.#comparisonsOf(flag).filter(({ kind }) => kind !== 'experiment')
+    const deciding = this.#getComparisons(flag).filter(({ kind }) => kind !== 'experiment')
     this.#leaveOut(deciding, 'address', assignment.subject, nowMs)
   }
 
@@ -85,7 +85,7 @@ export class OutcomeTracker implements OutcomeObserver {
     const [first] = batch
     if (!first) return []
     const { namespace, environment } = first
-    const watchers = this.#watchersOf(namespace, environment)
+    const watchers = this.#getWatchers(namespace, environment)
     const itemsByFlag = new Map<CompiledFlag, BatchItem[]>()
     const items = yield* mapInSteps(batch, (outcome) => {
       const { event, exposure } = outcome
@@ -107,14 +107,14 @@ export class OutcomeTracker implements OutcomeObserver {
   /** Returns the maximum steps of `track`, which evaluates the compared flags. */
   countSteps({ namespace, environment, event, exposure }: Omit<TrackedOutcome, 'context'>): number {
     const seen = exposure && this.#ruleset.find(namespace, environment, exposure.flag)
-    const flags = this.#watchersOf(namespace, environment).get(event) ?? []
+    const flags = this.#getWatchers(namespace, environment).get(event) ?? []
     return flags.reduce((steps, flag) => steps + flag.steps, seen?.steps ?? 0)
   }
 
   /** Returns the results of a flag's experiment, or undefined without one. */
   experiment(flag: Flag, environment: string, nowMs: number): ExperimentReport | undefined {
     const { experiment } = flag
-    const comparison = experimentIn(flag, environment, this.#deps.sha256)
+    const comparison = findExperimentComparison(flag, environment, this.#deps.sha256)
     if (!experiment || !comparison) return undefined
     const sample = this.#samples.of(comparison)
     const about = { flag, experiment, environment }
@@ -126,15 +126,15 @@ export class OutcomeTracker implements OutcomeObserver {
 
   /** Returns the results of a flag's guards for each variation. */
   guards(flag: Flag, environment: string, nowMs: number): GuardReport[] {
-    const comparison = guardedIn(flag, environment, this.#deps)
+    const comparison = findGuardComparison(flag, environment, this.#deps)
     if (!comparison) return []
-    const sample = nowMs < judgedUntilMs(comparison) ? this.#samples.of(comparison) : undefined
+    const sample = nowMs < findGuardDeadlineMs(comparison) ? this.#samples.of(comparison) : undefined
     return reportGuards(flag, environment, comparison, sample ?? new ComparisonSample(comparison))
   }
 
   /** Returns the present step of a release, with the users who have had its variation until a time. */
   step(flag: Flag, environment: string, untilMs: number): (StepComparison & { readonly users: number }) | undefined {
-    const step = stepIn(flag, environment, this.#deps)
+    const step = findStepComparison(flag, environment, this.#deps)
     if (!step) return undefined
     const variation = step.variations.indexOf(step.steps.variation)
     return { ...step, users: this.#samples.of(step)?.subjectsUntil(variation, untilMs / 1_000) ?? 0 }
@@ -142,8 +142,8 @@ export class OutcomeTracker implements OutcomeObserver {
 
   /** Returns what the guards of a rollout have counted, even shortly after they have ended. */
   guardSample(flag: Flag, environment: string, nowMs: number): ComparisonSample | undefined {
-    const comparison = guardedIn(flag, environment, this.#deps)
-    return comparison && nowMs < judgedUntilMs(comparison) ? this.#samples.of(comparison) : undefined
+    const comparison = findGuardComparison(flag, environment, this.#deps)
+    return comparison && nowMs < findGuardDeadlineMs(comparison) ? this.#samples.of(comparison) : undefined
   }
 
   /** Returns the guarded events that have arrived during a release, but for none of the flag's users. */
@@ -153,7 +153,7 @@ export class OutcomeTracker implements OutcomeObserver {
     nowMs: number,
     { countMin = 1, services = [] }: UnmatchedFilter = {},
   ): readonly string[] {
-    const comparison = guardedIn(flag, environment, this.#deps)
+    const comparison = findGuardComparison(flag, environment, this.#deps)
     const sample = comparison && this.#samples.of(comparison)
     if (!sample) return []
     const reporters = services.length > 0 ? services : [undefined]
@@ -169,36 +169,36 @@ export class OutcomeTracker implements OutcomeObserver {
 
   /** True if the rollout has guards, and their comparison has ended. */
   haveGuardsEnded(flag: Flag, environment: string, nowMs: number): boolean {
-    const comparison = guardedIn(flag, environment, this.#deps)
+    const comparison = findGuardComparison(flag, environment, this.#deps)
     return comparison !== undefined && hasEnded(comparison, nowMs)
   }
 
   /** Returns the names of the events that programs report in an environment, at any node. */
   events(namespace: string, environment: string): readonly string[] {
-    return this.#arrived.namesIn(namespace, environment)
+    return this.#arrived.listNames(namespace, environment)
   }
 
   /** Returns the subjects of a bandit by variation, and how many of them had its event. */
   bandit(flag: Flag, environment: string, nowMs: number): ReadonlyMap<string, Outcomes> {
-    const comparison = banditIn(flag, environment, this.#deps.sha256)
+    const comparison = findBanditComparison(flag, environment, this.#deps.sha256)
     const sample = comparison && this.#samples.of(comparison)
     const [event] = comparison?.events ?? []
     if (!sample || !event) return new Map()
-    const subjects = firstServed(sample)
+    const subjects = groupByFirstVariation(sample)
     return new Map(
       comparison.variations.map((name, index) => {
-        const { n, x } = armOf(sample, subjects[index] as Subjects, { ...event, place: 0 }, nowMs)
+        const { n, x } = summarizeArm(sample, subjects[index] as Subjects, { ...event, place: 0 }, nowMs)
         return [name, { n, x }]
       }),
     )
   }
 
   /** Returns the data of each active comparison of a flag. */
-  received(flag: Flag, environment: string, nowMs: number): Received[] {
-    const all = comparisonsOf(flag, environment, this.#deps)
+  received(flag: Flag, environment: string, nowMs: number): ReceivedData[] {
+    const all = listFlagComparisons(flag, environment, this.#deps)
     const active = all.filter((comparison) => comparison.kind !== 'step' && !hasEnded(comparison, nowMs))
     return active.map((comparison) => ({
-      ...receivedBy({ flag, environment }, comparison, this.#samples.of(comparison), this.#arrived),
+      ...summarizeReceived({ flag, environment }, comparison, this.#samples.of(comparison), this.#arrived),
       leftOut: (cause: LeftOutCause) => this.#leftOut.of(comparison.id, cause, nowMs),
     }))
   }
@@ -207,7 +207,7 @@ export class OutcomeTracker implements OutcomeObserver {
   endedBy(before: FlagDefinition, after: FlagDefinition, environment: string): number {
     const { createdAt } = this.#ruleset.flag(before.namespace, before.key) ?? {}
     const [held, next] = [before, after].map((flag) =>
-      experimentIn({ ...flag, createdAt } as Flag, environment, this.#deps.sha256),
+      findExperimentComparison({ ...flag, createdAt } as Flag, environment, this.#deps.sha256),
     )
     return held && next && held.id !== next.id ? (this.#samples.of(held)?.subjects ?? 0) : 0
   }
@@ -217,7 +217,7 @@ export class OutcomeTracker implements OutcomeObserver {
     const { namespace, environment, context, exposure, decides } = outcome
     const flag = exposure && this.#ruleset.find(namespace, environment, exposure.flag)
     if (!flag) return false
-    const evaluation = this.#evaluationOf(flag, outcome, exposure.variation, nowMs)
+    const evaluation = this.#reconstructEvaluation(flag, outcome, exposure.variation, nowMs)
     if (evaluation.reason !== 'SPLIT' || evaluation.variation !== exposure.variation) return false
     const assignment = findAssignment(evaluation, context, nowMs)
     if (assignment) this.served(flag, assignment, nowMs, { decides })
@@ -229,11 +229,11 @@ export class OutcomeTracker implements OutcomeObserver {
    * subject had that variation before.
    */
   *#trackEvents(flag: CompiledFlag, items: readonly BatchItem[], nowMs: number): Steps {
-    const guards = this.#comparisonsOf(flag).find(({ kind }) => kind === 'guards')
+    const guards = this.#getComparisons(flag).find(({ kind }) => kind === 'guards')
     const isUnmatched = (one: ServedSubject) => one.comparison === guards && this.#samples.of(guards)?.isUnserved(one)
     const matches = yield* mapInSteps(items, (item) => {
       const { event, value, context, decides } = item.outcome
-      const evaluation = this.#evaluationOf(flag, item.outcome, undefined, nowMs)
+      const evaluation = this.#reconstructEvaluation(flag, item.outcome, undefined, nowMs)
       const assignment = findAssignment(evaluation, context, nowMs)
       const served = assignment ? this.#servedBy(flag, assignment, nowMs, { decides }) : []
       if (served.length > 0) item.result = 'taken'
@@ -262,7 +262,12 @@ export class OutcomeTracker implements OutcomeObserver {
    * evaluated again, but a rollout needs only the subject. An event then still counts only for a subject with an
    * exposure, and clients mark the exposures of rollouts.
    */
-  #evaluationOf(flag: CompiledFlag, outcome: TrackedOutcome, variation: string | undefined, nowMs: number): Evaluation {
+  #reconstructEvaluation(
+    flag: CompiledFlag,
+    outcome: TrackedOutcome,
+    variation: string | undefined,
+    nowMs: number,
+  ): Evaluation {
     const { context, isPartial } = outcome
     const isSplit = (result: Evaluation | undefined) => result?.reason === 'SPLIT'
     const isReported = (result: Evaluation | undefined) => variation === undefined || result?.variation === variation
@@ -274,7 +279,7 @@ export class OutcomeTracker implements OutcomeObserver {
     if (only && others.length === 0) return only
     // Otherwise, the weights have changed since the client evaluated.
     if (only || assigned.length === 0)
-      this.#leaveOut(this.#comparisonsOf(flag), 'attributes', JSON.stringify(context), nowMs)
+      this.#leaveOut(this.#getComparisons(flag), 'attributes', JSON.stringify(context), nowMs)
     return evaluation
   }
 
@@ -289,35 +294,35 @@ export class OutcomeTracker implements OutcomeObserver {
     nowMs: number,
     { decides = true }: Trust,
   ): ServedSubject[] {
-    return this.#comparisonsOf(flag)
+    return this.#getComparisons(flag)
       .filter(({ kind }) => decides || kind === 'experiment')
       .map((comparison) => {
         const { id, kind, variations } = comparison
-        const stratum = kind === 'bandit' ? pooled : this.#stratumOf(weights, variations, nowMs)
-        const hash = subjectHash(this.#deps.sha256(`${id}\n${subject}`))
+        const stratum = kind === 'bandit' ? pooled : this.#resolveStratum(weights, variations, nowMs)
+        const hash = hashSubject(this.#deps.sha256(`${id}\n${subject}`))
         return { comparison, stratum, variation: variations.indexOf(variation), hash, bucket }
       })
   }
 
-  #stratumOf(weights: Weights, variations: readonly string[], nowMs: number): Stratum {
+  #resolveStratum(weights: Weights, variations: readonly string[], nowMs: number): Stratum {
     const held = this.#strata.get(weights)
     if (held?.part === partOfRamp(weights.ramp, nowMs)) return held
-    const stratum = stratumOf(weights, variations, nowMs)
+    const stratum = createStratum(weights, variations, nowMs)
     this.#strata.set(weights, stratum)
     return stratum
   }
 
-  #comparisonsOf(flag: CompiledFlag): readonly Comparison[] {
+  #getComparisons(flag: CompiledFlag): readonly Comparison[] {
     const held = this.#comparisons.get(flag)
     if (held) return held
     const definition = this.#ruleset.flag(flag.namespace, flag.key)
-    const comparisons = definition ? comparisonsOf(definition, flag.environment, this.#deps) : []
+    const comparisons = definition ? listFlagComparisons(definition, flag.environment, this.#deps) : []
     this.#comparisons.set(flag, comparisons)
     return comparisons
   }
 
   /** Returns the flags of an environment with comparisons, by event. Compiles no other flag. */
-  #watchersOf(namespace: string, asked: string): Watchers {
+  #getWatchers(namespace: string, asked: string): Watchers {
     const ruleset = this.#ruleset
     const environment = ruleset.environment(namespace, asked)
     const flags = ruleset.flags(namespace)
@@ -329,7 +334,7 @@ export class OutcomeTracker implements OutcomeObserver {
     for (const { key } of flags.filter(mayCompare)) {
       const flag = ruleset.find(namespace, environment, key)
       if (!flag?.recordsExposure) continue
-      const events = this.#comparisonsOf(flag).flatMap((comparison) => comparison.events)
+      const events = this.#getComparisons(flag).flatMap((comparison) => comparison.events)
       for (const name of new Set(events.map((event) => event.name)))
         watchers.set(name, [...(watchers.get(name) ?? []), flag])
     }

@@ -1,13 +1,13 @@
 import type { Flag } from '../../../evaluation/model/model.ts'
 import type { ArrivedEvents } from './arrived-events.ts'
-import { type Comparison, guardsIn } from './comparison.ts'
+import { type Comparison, listActiveGuards } from './comparison.ts'
 import type { ComparisonSample } from './comparison-sample.ts'
 import type { LeftOutCause } from './left-out-subjects.ts'
 import type { Stratum } from './stratum.ts'
-import { levelOf, type SubjectKey } from './subject-hash.ts'
+import { countLeadingZeros, type SubjectKey } from './subject-hash.ts'
 
 /** The data that a comparison has received so far. */
-export interface Received {
+export interface ReceivedData {
   readonly kind: Comparison['kind']
   /** Undefined beyond the limit of the mesh, which then does not count. */
   readonly subjects: number | undefined
@@ -37,12 +37,12 @@ const quietSecondsMin = 600
 /** Expected subjects with the event. Their absence is then an accident in 1 of 1,000 cases (Poisson). */
 const expectedMin = 7
 
-export function receivedBy(
+export function summarizeReceived(
   { flag, environment }: { readonly flag: Flag; readonly environment: string },
   comparison: Comparison,
   sample: ComparisonSample | undefined,
   arrived: Pick<ArrivedEvents, 'has' | 'similarTo'>,
-): Omit<Received, 'leftOut'> {
+): Omit<ReceivedData, 'leftOut'> {
   const { kind } = comparison
   if (!sample) return { kind, subjects: undefined, unserved: undefined, events: [] }
   const events = comparison.events.map(({ name, kind }, place) => ({
@@ -53,13 +53,13 @@ export function receivedBy(
     similar: arrived.similarTo(flag.namespace, environment, name),
     missingSince: missingSince(sample, place),
   }))
-  const served = new Set(sample.strata.flatMap(servedIn).map((index) => comparison.variations[index]))
-  const unserved = controlsOf(flag, environment, kind).find((name) => !served.has(name))
+  const served = new Set(sample.strata.flatMap(listServedVariations).map((index) => comparison.variations[index]))
+  const unserved = listControls(flag, environment, kind).find((name) => !served.has(name))
   return { kind, subjects: sample.subjects, unserved, events }
 }
 
 /** Returns the variations with a share of the users. */
-function servedIn({ ranges }: Stratum): readonly number[] {
+function listServedVariations({ ranges }: Stratum): readonly number[] {
   const isServed = (index: number, end: 'end' | 'endAfter') =>
     (ranges[index]?.[end] ?? 0) > (ranges[index - 1]?.[end] ?? 0)
   return ranges.flatMap(({ variation }, index) =>
@@ -68,8 +68,8 @@ function servedIn({ ranges }: Stratum): readonly number[] {
 }
 
 /** Returns the variations with which the others are compared. */
-function controlsOf(flag: Flag, environment: string, kind: Comparison['kind']): readonly string[] {
-  if (kind === 'guards') return guardsIn(flag, environment).map(({ against }) => against)
+function listControls(flag: Flag, environment: string, kind: Comparison['kind']): readonly string[] {
+  if (kind === 'guards') return listActiveGuards(flag, environment).map(({ against }) => against)
   return kind === 'experiment' && flag.experiment ? [flag.experiment.control] : []
 }
 
@@ -82,7 +82,7 @@ function missingSince(sample: ComparisonSample, place: number): number | undefin
   const level = sample.converted[place]?.level ?? 0
   const subjects = new Map<SubjectKey, number>()
   for (const { key, at } of sample.served.flatMap((set) => set.all()))
-    if (levelOf(key) >= level) subjects.set(key, Math.min(at, subjects.get(key) ?? at))
+    if (countLeadingZeros(key) >= level) subjects.set(key, Math.min(at, subjects.get(key) ?? at))
   let last = 0
   let delay = 0
   let affected = 0

@@ -1,11 +1,11 @@
 import { formatInstant } from '../../../evaluation/compile/time/instant.ts'
 import type { Experiment, Flag, OutcomeEvent } from '../../../evaluation/model/model.ts'
-import { assignmentsAt, tally } from './assignments.ts'
-import { type Arm, armOf, type Counted, countSubjects } from './compare.ts'
+import { assignmentsAt, tallyAssignments } from './assignments.ts'
+import { type Arm, countSubjects, type SubjectCounts, summarizeArm } from './compare.ts'
 import type { Comparison } from './comparison.ts'
 import type { ComparisonSample } from './comparison-sample.ts'
 import type { EventReport, ExperimentReport, VariationReport } from './experiment-report.ts'
-import { verdictOf } from './experiment-verdict.ts'
+import { describeVerdict } from './experiment-verdict.ts'
 import type { Findings } from './findings.ts'
 import type { Arms } from './statistics/difference.ts'
 import { exactRate } from './statistics/exact-rate.ts'
@@ -48,7 +48,7 @@ export function reportExperiment(
     sampleRatio: { p, mismatch: p <= mismatchAlpha },
     switched: counted.switched / Math.max(1, counted.subjects),
   }
-  return { ...report, verdict: verdictOf(report, hasBegun ? nowMs - since * 1_000 : 0) }
+  return { ...report, verdict: describeVerdict(report, hasBegun ? nowMs - since * 1_000 : 0) }
 }
 
 interface ComparedEvent {
@@ -62,10 +62,10 @@ interface ComparedEvent {
 function reportEvent(
   { event, place, variations, control }: ComparedEvent,
   sample: ComparisonSample,
-  { strata }: Counted,
+  { strata }: SubjectCounts,
   nowMs: number,
 ): EventReport {
-  const arms = strata.map(({ subjects }) => subjects.map((of) => armOf(sample, of, { ...event, place }, nowMs)))
+  const arms = strata.map(({ subjects }) => subjects.map((of) => summarizeArm(sample, of, { ...event, place }, nowMs)))
   const assignments = event.kind === 'conversion' ? assignmentsAt(sample, place) : []
   const level = {
     alpha: alpha / (variations.length - 1),
@@ -84,7 +84,7 @@ function reportEvent(
       const pairs = arms.map((of): Arms<Arm> => ({ control: of[control] as Arm, variation: of[index] as Arm }))
       const difference =
         event.kind === 'conversion'
-          ? compareShares(pairs, tally(assignments, { control, variation: index }), level)
+          ? compareShares(pairs, tallyAssignments(assignments, { control, variation: index }), level)
           : compareMeans(pairs, level)
       return difference ? { ...report, ...lasting(difference, `${place} ${index}`, sample.findings) } : report
     }),

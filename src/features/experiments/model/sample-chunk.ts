@@ -51,7 +51,7 @@ const [fixedBytes, rangeBytes] = [15, 5] as const
 /** A register of this size fits into one packet, with its key and stamps. */
 export const chunkBytesMax = 900
 
-export function bytesOf(entry: Entry): number {
+export function measureEntry(entry: Entry): number {
   return 'event' in entry ? totalsBytes : observationBytes
 }
 
@@ -62,7 +62,7 @@ export function headerBytes({ ranges }: Stratum, sets: number): number {
 
 export function encodeChunk({ stratum, levels, entries }: Chunk): Uint8Array {
   const header = headerBytes(stratum, levels.length)
-  const bytes = new Uint8Array(entries.reduce((sum, entry) => sum + bytesOf(entry), header))
+  const bytes = new Uint8Array(entries.reduce((sum, entry) => sum + measureEntry(entry), header))
   const view = new DataView(bytes.buffer)
   view.setUint8(0, format)
   view.setUint32(1, stratum.bucketing)
@@ -81,7 +81,7 @@ export function encodeChunk({ stratum, levels, entries }: Chunk): Uint8Array {
   let at = header
   for (const entry of entries) {
     writeEntry(bytes, at, entry)
-    at += bytesOf(entry)
+    at += measureEntry(entry)
   }
   return bytes
 }
@@ -91,7 +91,7 @@ export function writeLevels(bytes: Uint8Array, header: number, levels: readonly 
   bytes.set(levels, header - levels.length)
 }
 
-/** Writes into a chunk that has room for `bytesOf(entry)` at this place. */
+/** Writes into a chunk that has room for `measureEntry(entry)` at this place. */
 export function writeEntry(bytes: Uint8Array, at: number, entry: Entry): void {
   const view = new DataView(bytes.buffer, bytes.byteOffset + at)
   const isTotals = 'event' in entry

@@ -1,16 +1,16 @@
 import {
-  bytesOf,
   chunkBytesMax,
   decodeChunk,
   type Entry,
   encodeChunk,
   headerBytes,
+  measureEntry,
   type Totals,
   writeEntry,
   writeLevels,
 } from './sample-chunk.ts'
 import type { Stratum } from './stratum.ts'
-import { keyOf, levelOf } from './subject-hash.ts'
+import { countLeadingZeros, toSubjectKey } from './subject-hash.ts'
 import { SubjectRows } from './subject-rows.ts'
 
 interface OpenChunk {
@@ -65,12 +65,12 @@ export class SampleLog {
   }
 
   #append(entry: Entry): void {
-    const bytes = bytesOf(entry)
+    const bytes = measureEntry(entry)
     const last = this.#chunks.at(-1)
     const chunk = last && last.length + bytes <= this.#headerBytes + chunkBytesMax ? last : this.#begin()
     writeEntry(this.#writable(chunk), chunk.length, entry)
     if ('event' in entry) {
-      const row = this.#totals.add(keyOf(entry.hash))
+      const row = this.#totals.add(toSubjectKey(entry.hash))
       this.#totals.setWord(row, what, entry.event)
       this.#totals.setWord(row, place, (this.#chunks.length - 1) * chunkPlaces + chunk.length)
     }
@@ -96,7 +96,7 @@ export class SampleLog {
   }
 
   #findTotals({ hash, event }: Totals): number {
-    const key = keyOf(hash)
+    const key = toSubjectKey(hash)
     let row = this.#totals.find(key)
     while (row >= 0 && this.#totals.word(row, what) !== event) row = this.#totals.find(key, row)
     return row
@@ -112,7 +112,7 @@ export class SampleLog {
       for (const entry of decodeChunk(bytes.subarray(0, length))?.entries ?? []) {
         // Totals belong to the served subjects, which are the first set.
         const level = levels['event' in entry ? 0 : entry.set] as number
-        if (levelOf(keyOf(entry.hash)) >= level) this.#append(entry)
+        if (countLeadingZeros(toSubjectKey(entry.hash)) >= level) this.#append(entry)
       }
     }
     while (this.#chunks.length < held.length) this.#begin()

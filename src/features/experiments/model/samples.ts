@@ -52,13 +52,13 @@ export class Samples implements CounterSource {
 
   expose(served: ServedSubject, nowMs: number): void {
     if (hasEnded(served.comparison, nowMs)) return
-    const sample = this.#openOf(served.comparison)
+    const sample = this.#openSample(served.comparison)
     if (!sample?.expose(served.stratum, served, Math.floor(nowMs / 1_000))) this.counters.dropped++
   }
 
   track(served: ServedSubject, event: SampledEvent, nowMs: number): void {
     if (hasEnded(served.comparison, nowMs)) return
-    const sample = this.#openOf(served.comparison)
+    const sample = this.#openSample(served.comparison)
     if (!sample?.track(served.stratum, served, event, Math.floor(nowMs / 1_000))) this.counters.dropped++
   }
 
@@ -68,7 +68,7 @@ export class Samples implements CounterSource {
    */
   of(comparison: Comparison): ComparisonSample | undefined {
     const hasData = this.#open.has(comparison.id) || (this.#registers.get(comparison.id)?.size ?? 0) > 0
-    if (hasData) return this.#openOf(comparison)
+    if (hasData) return this.#openSample(comparison)
     return this.isFull(comparison) ? undefined : new ComparisonSample(comparison)
   }
 
@@ -80,7 +80,7 @@ export class Samples implements CounterSource {
     return sampled > sampledVariationsMax
   }
 
-  #openOf(comparison: Comparison): ComparisonSample | undefined {
+  #openSample(comparison: Comparison): ComparisonSample | undefined {
     const { id } = comparison
     const held = this.#open.get(id)
     if (held) {

@@ -37,7 +37,11 @@ export const anyBucketing = 0
 /** The stratum of bandits, which change the weights continuously. Contains no ranges. */
 export const pooled: Stratum = { bucketing: anyBucketing, ranges: [], from: 0, to: 0, part: 0 }
 
-export function stratumOf({ bucketing, ranges, ramp }: Weights, variations: readonly string[], nowMs: number): Stratum {
+export function createStratum(
+  { bucketing, ranges, ramp }: Weights,
+  variations: readonly string[],
+  nowMs: number,
+): Stratum {
   return {
     bucketing: murmur32(bucketing),
     ranges: ranges.map(({ variation, end, endAfter }) => ({ variation: variations.indexOf(variation), end, endAfter })),
@@ -52,7 +56,7 @@ export function partOfRamp(ramp: Weights['ramp'], nowMs: number): number {
 }
 
 /** Returns the name of a stratum in register keys. Equal weights always have the same name. */
-export function nameOfStratum({ bucketing, ranges, from, to, part }: Stratum): string {
+export function formatStratumName({ bucketing, ranges, from, to, part }: Stratum): string {
   const numbers = ranges.map(({ variation, end, endAfter }) => [variation, end, endAfter])
   return murmur32(JSON.stringify([bucketing, numbers, from, to, part])).toString(16)
 }
@@ -69,7 +73,7 @@ export function rangeAt(stratum: Stratum, bucket: number, at: number): Buckets &
 }
 
 /** Returns how many of these buckets have the variation at a time. */
-export function bucketsWith(stratum: Stratum, variation: number, among: Buckets, at: number): number {
+export function countBuckets(stratum: Stratum, variation: number, among: Buckets, at: number): number {
   let count = 0
   let from = 0
   for (const range of stratum.ranges) {

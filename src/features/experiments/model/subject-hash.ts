@@ -12,16 +12,16 @@ export type SubjectKey = number
 const keyBits = 4 * hashDigits
 
 /** Returns the hash of a subject from its SHA-256 in hex. */
-export function subjectHash(sha256: string): SubjectHash {
+export function hashSubject(sha256: string): SubjectHash {
   return sha256.slice(0, hashDigits)
 }
 
-export function keyOf(hash: SubjectHash): SubjectKey {
+export function toSubjectKey(hash: SubjectHash): SubjectKey {
   return Number.parseInt(hash, 16)
 }
 
 /** Returns the number of leading zero bits. Half of all subjects have at least one, a quarter two. */
-export function levelOf(key: SubjectKey): number {
+export function countLeadingZeros(key: SubjectKey): number {
   const high = Math.floor(key / 2 ** 32)
   return high > 0 ? Math.clz32(high) - (64 - keyBits) : keyBits - 32 + Math.clz32(key)
 }

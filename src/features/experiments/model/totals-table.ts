@@ -1,5 +1,5 @@
 import type { Totals } from './sample-chunk.ts'
-import { keyOf, type SubjectKey } from './subject-hash.ts'
+import { type SubjectKey, toSubjectKey } from './subject-hash.ts'
 import { SubjectRows } from './subject-rows.ts'
 
 /** Totals of a known subject. */
@@ -24,11 +24,11 @@ export class TotalsTable {
 
   /** Ignores older revisions. */
   put(writer: string, totals: Totals): void {
-    const key = keyOf(totals.hash)
+    const key = toSubjectKey(totals.hash)
     const held = this.#find(writer, key, totals.event)
     if (held >= 0 && this.#rows.word(held, revision) >= totals.revision) return
     const row = held < 0 ? this.#rows.add(key) : held
-    this.#rows.setWord(row, who, (this.#numberOf(writer) << 8) | totals.event)
+    this.#rows.setWord(row, who, (this.#resolveWriter(writer) << 8) | totals.event)
     this.#rows.setWord(row, revision, totals.revision)
     this.#rows.setWord(row, first, totals.first)
     this.#rows.setWord(row, last, totals.last)
@@ -57,7 +57,7 @@ export class TotalsTable {
   }
 
   #find(writer: string, key: SubjectKey, event: number): number {
-    const wanted = (this.#numberOf(writer) << 8) | event
+    const wanted = (this.#resolveWriter(writer) << 8) | event
     let row = this.#rows.find(key)
     while (row >= 0 && this.#rows.word(row, who) !== wanted) row = this.#rows.find(key, row)
     return row
@@ -75,7 +75,7 @@ export class TotalsTable {
     }
   }
 
-  #numberOf(writer: string): number {
+  #resolveWriter(writer: string): number {
     const held = this.#writers.indexOf(writer)
     return held < 0 ? this.#writers.push(writer) - 1 : held
   }

@@ -16,13 +16,13 @@ import { isEnrolling } from '../model/plan-start.ts'
 import { DifferenceBar } from './difference-bar.tsx'
 import { ExperimentForm } from './experiment-form.tsx'
 import {
-  certainty,
-  differenceText,
-  estimateText,
+  classifySignificance,
+  findWinner,
+  formatDifference,
+  formatEstimate,
+  formatSigned,
   type OutcomeEvent,
-  signedText,
   type Winner,
-  winnerOf,
 } from './outcome-words.ts'
 import { ServeWinner } from './serve-winner.tsx'
 import { experimentTexts as t } from './texts.ts'
@@ -98,7 +98,7 @@ function EarlierFindings({ flag, report }: FindingsProps) {
 
 function Findings({ flag, report: body, onOpen }: FindingsProps) {
   const [event] = body.events
-  const winner = event && !body.sampleRatio.mismatch ? winnerOf(event, body.control) : undefined
+  const winner = event && !body.sampleRatio.mismatch ? findWinner(event, body.control) : undefined
   const isYoung = body.since !== undefined && now.value - Date.parse(body.since) < weekMs
   const canStart = body.subjects === 0 && !isEnrolling(flag, environment.value, now.value)
   return (
@@ -150,12 +150,13 @@ function Findings({ flag, report: body, onOpen }: FindingsProps) {
 }
 
 function winnerText(event: OutcomeEvent, { best, other }: Winner): string {
-  const resultOf = ({ estimate, variation }: Winner['best']) => t.resultWith(estimateText(event, estimate), variation)
-  return t.results(t.metrics[event.kind](event.name), resultOf(best), resultOf(other))
+  const describeResult = ({ estimate, variation }: Winner['best']) =>
+    t.resultWith(formatEstimate(event, estimate), variation)
+  return t.results(t.metrics[event.kind](event.name), describeResult(best), describeResult(other))
 }
 
 function differenceSentence(event: OutcomeEvent, { difference: { low, high, estimate } }: Winner): string {
-  return t.difference(differenceText(event, estimate), signedText(event, low), signedText(event, high))
+  return t.difference(formatDifference(event, estimate), formatSigned(event, low), formatSigned(event, high))
 }
 
 interface OutcomesProps {
@@ -192,11 +193,13 @@ function Outcomes({ flag, event, control }: OutcomesProps) {
                 {formatCount(subjects)}
               </td>
               <td class="num" data-label={t.kinds[kind]}>
-                {estimateText(event, estimate)}
+                {formatEstimate(event, estimate)}
               </td>
               <td class="num" data-label={difference && t.differenceHead}>
                 {difference && (
-                  <b class={colors[certainty(event, difference)]}>{differenceText(event, difference.estimate)}</b>
+                  <b class={colors[classifySignificance(event, difference)]}>
+                    {formatDifference(event, difference.estimate)}
+                  </b>
                 )}
               </td>
               <td data-label={variation === control ? undefined : t.against(control)}>
@@ -205,8 +208,8 @@ function Outcomes({ flag, event, control }: OutcomesProps) {
                     difference={difference}
                     reach={reach}
                     isBetterDown={better === 'down'}
-                    label={t.between(signedText(event, difference.low), signedText(event, difference.high))}
-                    ends={[signedText(event, -reach), signedText(event, reach)]}
+                    label={t.between(formatSigned(event, difference.low), formatSigned(event, difference.high))}
+                    ends={[formatSigned(event, -reach), formatSigned(event, reach)]}
                   />
                 )}
                 {!difference && variation !== control && <span class="quiet">{t.tooFew}</span>}

@@ -26,23 +26,26 @@ function round(value: number): number {
 }
 
 /** `94%`, or `12.3` */
-export function estimateText({ kind }: Pick<OutcomeEvent, 'kind'>, value: number): string {
+export function formatEstimate({ kind }: Pick<OutcomeEvent, 'kind'>, value: number): string {
   return kind === 'conversion' ? `${round(value * 100)}%` : String(round(value))
 }
 
 /** `+42`, with percentage points for conversions */
-export function signedText({ kind }: Pick<OutcomeEvent, 'kind'>, value: number): string {
+export function formatSigned({ kind }: Pick<OutcomeEvent, 'kind'>, value: number): string {
   const shown = round(kind === 'conversion' ? value * 100 : value)
   return shown > 0 ? `+${shown}` : String(shown).replace('-', '−')
 }
 
 /** `+42 points`, or `+1.2` */
-export function differenceText(event: Pick<OutcomeEvent, 'kind'>, value: number): string {
-  return signedText(event, value) + (event.kind === 'conversion' ? ` ${t.points}` : '')
+export function formatDifference(event: Pick<OutcomeEvent, 'kind'>, value: number): string {
+  return formatSigned(event, value) + (event.kind === 'conversion' ? ` ${t.points}` : '')
 }
 
 /** Returns 1 if significantly better than the control, -1 if significantly worse, and 0 without enough evidence. */
-export function certainty({ better }: Pick<OutcomeEvent, 'better'>, difference: Interval | undefined): -1 | 0 | 1 {
+export function classifySignificance(
+  { better }: Pick<OutcomeEvent, 'better'>,
+  difference: Interval | undefined,
+): -1 | 0 | 1 {
   if (!difference || (difference.low <= 0 && difference.high >= 0)) return 0
   return difference.low > 0 === (better === 'up') ? 1 : -1
 }
@@ -55,12 +58,16 @@ export interface Winner {
 }
 
 /** Returns the variation that is significantly better than the control, or the control if all others are worse. */
-export function winnerOf(event: OutcomeEvent, control: string): Winner | undefined {
+export function findWinner(event: OutcomeEvent, control: string): Winner | undefined {
   const held = event.variations.find(({ variation }) => variation === control)
   const others = event.variations.filter(({ variation }) => variation !== control)
   const size = ({ difference }: Result) => Math.abs(difference?.estimate ?? 0)
-  const better = others.filter(({ difference }) => certainty(event, difference) > 0).sort((a, b) => size(b) - size(a))
-  const worse = others.filter(({ difference }) => certainty(event, difference) < 0).sort((a, b) => size(a) - size(b))
+  const better = others
+    .filter(({ difference }) => classifySignificance(event, difference) > 0)
+    .sort((a, b) => size(b) - size(a))
+  const worse = others
+    .filter(({ difference }) => classifySignificance(event, difference) < 0)
+    .sort((a, b) => size(a) - size(b))
   const [best] = better
   if (held && best?.difference) return { best, other: held, difference: best.difference }
   const [other] = worse

@@ -67,7 +67,7 @@ class FlagdExport {
   constructor(flag: FlagDefinition, environment: string, source: ExportSource, hasStrictIn: boolean) {
     this.#flag = { ...flag, variations: exportedVariations(flag, environment) }
     this.#settings = withoutPastSteps(getEffectiveSettings(flag, environment), source.nowMs)
-    this.#dialect = this.#dialectOf(hasStrictIn)
+    this.#dialect = this.#getDialect(hasStrictIn)
     this.#logic = new FlagLogic(source, environment, this.#dialect)
   }
 
@@ -112,7 +112,7 @@ class FlagdExport {
     return this.#copiesShares ? withKnownHash(targeting) : targeting
   }
 
-  #dialectOf(hasStrictIn: boolean): FlagDialect {
+  #getDialect(hasStrictIn: boolean): FlagDialect {
     return {
       isText,
       hasFlagdOperators: true,
@@ -143,7 +143,7 @@ class FlagdExport {
     if (rollout.algorithm !== 'flagd')
       throw new Inexpressible(`its percentages use the algorithm "${rollout.algorithm}", and flagd has only "flagd"`)
     if (isCopy) this.#copiesShares = true
-    const shares = sharesOf(rollout, subjectOf(rollout, flagKey, isCopy), this.#dialect)
+    const shares = exportShares(rollout, exportSubject(rollout, flagKey, isCopy), this.#dialect)
     return isCopy ? shares : withKnownHash(shares)
   }
 }
@@ -180,7 +180,7 @@ function servedToAll(
 }
 
 /** Returns the text to hash, or undefined for the default of `fractional`. */
-function subjectOf({ bucketBy, salt }: Rollout, flagKey: string, isCopy: boolean): Json | undefined {
+function exportSubject({ bucketBy, salt }: Rollout, flagKey: string, isCopy: boolean): Json | undefined {
   const prefix = salt ?? flagKey
   // flagd's evaluator for JavaScript hashes other characters differently.
   if (!/^\p{ASCII}*$/u.test(prefix)) throw new Inexpressible('the text for its percentages is not ASCII')
@@ -189,11 +189,11 @@ function subjectOf({ bucketBy, salt }: Rollout, flagKey: string, isCopy: boolean
   return { cat: [key, variable(oneAttribute(bucketBy) ?? 'targetingKey')] }
 }
 
-function sharesOf(rollout: Rollout, subject: Json | undefined, dialect: FlagDialect): Json {
+function exportShares(rollout: Rollout, subject: Json | undefined, dialect: FlagDialect): Json {
   const { schedule = [], bucketBy } = rollout
   if (rollout.curve === 'linear') throw new Inexpressible('its percentages change gradually')
   const fractional = (weights: readonly Weight[]): Json => {
-    const shares = partsOf(weights, rollout.buckets).map((one): Json => [...one])
+    const shares = weightsToParts(weights, rollout.buckets).map((one): Json => [...one])
     return { fractional: subject === undefined ? shares : [subject, ...shares] }
   }
   const steps = schedule.toReversed().flatMap(({ at, weights }) => [isSince(dialect, at), fractional(weights)])
@@ -203,7 +203,7 @@ function sharesOf(rollout: Rollout, subject: Json | undefined, dialect: FlagDial
 }
 
 /** Restores the parts from which `partsToWeights` calculated the weights, in the smallest whole numbers. */
-function partsOf(weights: readonly Weight[], buckets = bucketsCount): [variation: string, parts: number][] {
+function weightsToParts(weights: readonly Weight[], buckets = bucketsCount): [variation: string, parts: number][] {
   const { ends } = compileAllocations({ weights }, () => undefined)[0] as { readonly ends: readonly number[] }
   const borders = ends.map((end) => Math.ceil((end * buckets) / bucketsCount))
   const parts = borders.map((border, index) => border - (borders[index - 1] ?? 0))

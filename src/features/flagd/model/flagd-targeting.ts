@@ -43,7 +43,7 @@ function needsUserId(serve: Serve): boolean {
 }
 
 function alwaysSelectsVariant(expression: Json): boolean {
-  const branches = branchesOf(expression)
+  const branches = readBranches(expression)
   if (!branches) return typeof expression !== 'object'
   const results = branches.filter((_, index) => index % 2 === 1 || index === branches.length - 1)
   return branches.length % 2 === 1 && results.every(alwaysSelectsVariant)
@@ -51,36 +51,36 @@ function alwaysSelectsVariant(expression: Json): boolean {
 
 /** Returns one rule per branch of a top-level `if` and its `else if`s, otherwise a single rule. */
 function translateBranches(targeting: Json): Rule[] {
-  const branches = branchesOf(targeting)
-  if (!branches) return [{ if: { all: [] }, serve: serveOf(targeting) }]
+  const branches = readBranches(targeting)
+  if (!branches) return [{ if: { all: [] }, serve: translateServe(targeting) }]
   const rules: Rule[] = []
   for (let i = 0; i + 1 < branches.length; i += 2)
-    rules.push({ if: conditionOf(branches[i] as Json), serve: serveOf(branches[i + 1] as Json) })
+    rules.push({ if: conditionOf(branches[i] as Json), serve: translateServe(branches[i + 1] as Json) })
   const otherwise = branches.length % 2 === 1 ? (branches.at(-1) ?? null) : null
   if (otherwise !== null) rules.push(...translateBranches(otherwise))
   return rules
 }
 
-function branchesOf(targeting: Json): Json[] | undefined {
+function readBranches(targeting: Json): Json[] | undefined {
   if (typeof targeting !== 'object' || targeting === null || Array.isArray(targeting)) return undefined
   const { if: branches, ...others } = targeting
   return Array.isArray(branches) && branches.length > 1 && Object.keys(others).length === 0 ? branches : undefined
 }
 
-function serveOf(result: Json): Serve {
+function translateServe(result: Json): Serve {
   if (typeof result === 'string' || typeof result === 'number' || typeof result === 'boolean')
     return { variation: String(result) }
-  const rollout = rolloutOf(result)
+  const rollout = translateRollout(result)
   return rollout ? { rollout } : { jsonLogic: result }
 }
 
 /** Returns the rollout that is equivalent to a `fractional` with constant shares and a supported hash text. */
-function rolloutOf(result: Json): Rollout | undefined {
+function translateRollout(result: Json): Rollout | undefined {
   if (typeof result !== 'object' || result === null || Array.isArray(result)) return undefined
   const { fractional, ...others } = result
   if (!Array.isArray(fractional) || Object.keys(others).length > 0) return undefined
-  const bucketBy = bucketByOf(fractional[0])
-  const shares = (bucketBy === undefined ? fractional : fractional.slice(1)).map(shareOf)
+  const bucketBy = readBucketBy(fractional[0])
+  const shares = (bucketBy === undefined ? fractional : fractional.slice(1)).map(readShare)
   if (!shares.every((share) => share !== undefined)) return undefined
   const found = partsToWeights(shares)
   if (!found) return undefined
@@ -95,7 +95,7 @@ function rolloutOf(result: Json): Rollout | undefined {
 }
 
 /** Returns the attribute in `{"cat": [{"var": "$flagd.flagKey"}, {"var": attribute}]}`. */
-function bucketByOf(text: Json | undefined): string | undefined {
+function readBucketBy(text: Json | undefined): string | undefined {
   const joined = typeof text === 'object' && text !== null && !Array.isArray(text) ? text.cat : undefined
   if (!Array.isArray(joined) || joined.length !== 2) return undefined
   const [key, attribute] = joined as [Json, Json]
@@ -103,7 +103,7 @@ function bucketByOf(text: Json | undefined): string | undefined {
 }
 
 /** A negative weight counts as 0, a missing one as 1. */
-function shareOf(entry: Json): PartShare | undefined {
+function readShare(entry: Json): PartShare | undefined {
   if (!Array.isArray(entry) || entry.length === 0 || entry.length > 2) return undefined
   const [variation, weight = 1] = entry
   if (typeof variation !== 'string' && typeof variation !== 'number' && typeof variation !== 'boolean') return undefined

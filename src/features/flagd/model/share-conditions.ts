@@ -21,8 +21,8 @@ type Flags = ReadonlyMap<string, ExportedFlagd>
  */
 export function* shareConditions(items: Flags, isPython: boolean): Generator<undefined, Flags> {
   const own = isPython ? yield* eachFlag(items, withoutMergedLists) : items
-  const partsOf = isPython ? (targeting: Json) => [targeting] : conditionsOf
-  const names = yield* sharedNames(own, partsOf)
+  const listParts = isPython ? (targeting: Json) => [targeting] : listConditions
+  const names = yield* sharedNames(own, listParts)
   return yield* eachFlag(own, (item) => withReferences(item, names))
 }
 
@@ -58,11 +58,11 @@ interface Repeated {
 /** Returns the names of the conditions to share, keyed by the name of their segment or by their text. */
 function* sharedNames(
   items: Flags,
-  partsOf: (targeting: Json) => readonly Json[],
+  listParts: (targeting: Json) => readonly Json[],
 ): Generator<undefined, ReadonlyMap<string, string>> {
   const repeated = new Map<string, Repeated>()
-  const add = (id: string, isSegment: boolean, lengthOf: () => number): number => {
-    const one = repeated.get(id) ?? { isSegment, length: lengthOf(), count: 0 }
+  const add = (id: string, isSegment: boolean, measure: () => number): number => {
+    const one = repeated.get(id) ?? { isSegment, length: measure(), count: 0 }
     one.count++
     repeated.set(id, one)
     return one.length
@@ -72,7 +72,7 @@ function* sharedNames(
     length += JSON.stringify(flag).length
     for (const [name, condition] of Object.entries(evaluators))
       length += add(name, true, () => JSON.stringify(condition).length)
-    for (const text of partsOf(flag.targeting ?? null).map((part) => JSON.stringify(part)))
+    for (const text of listParts(flag.targeting ?? null).map((part) => JSON.stringify(part)))
       if (!special.test(text)) add(text, false, () => text.length)
     yield
   }
@@ -105,20 +105,20 @@ function withReferences({ flag, evaluators }: ExportedFlagd, names: ReadonlyMap<
   if (Object.keys(evaluators).length > 0)
     return { flag: { ...flag, targeting: withSegments(targeting) }, evaluators: used }
   const whole = share(JSON.stringify(targeting), targeting)
-  const branches = branchesOf(targeting)
+  const branches = readBranches(targeting)
   if (whole !== targeting || branches.length === 0) return { flag: { ...flag, targeting: whole }, evaluators: used }
-  const conditions = new Set(conditionsOf(targeting))
+  const conditions = new Set(listConditions(targeting))
   const shared = branches.map((part) => (conditions.has(part) ? share(JSON.stringify(part), part) : part))
   return { flag: { ...flag, targeting: { if: shared } }, evaluators: used }
 }
 
-function branchesOf(targeting: Json): readonly Json[] {
+function readBranches(targeting: Json): readonly Json[] {
   return isObject(targeting) && Array.isArray(targeting.if) ? targeting.if : []
 }
 
 /** Returns the conditions of an `if`, which are objects. */
-function conditionsOf(targeting: Json): readonly Json[] {
-  return branchesOf(targeting).filter(
+function listConditions(targeting: Json): readonly Json[] {
+  return readBranches(targeting).filter(
     (part, index, { length }) => isObject(part) && index % 2 === 0 && index + 1 < length,
   )
 }

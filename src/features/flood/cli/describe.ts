@@ -4,13 +4,13 @@ import type { Figures, Second } from './run-flood.ts'
 const barCharacters = 40
 
 /** Formats one line per second of a running test. */
-export function lineOf({ answered, failed, p50Ms, p99Ms }: Second, second: number): string {
+export function formatSecond({ answered, failed, p50Ms, p99Ms }: Second, second: number): string {
   const failures = failed === 0 ? '' : `  ${failed} failed`
   return `${second} s  ${answered.toLocaleString('en')}/s  p50 ${shown(p50Ms)} ms  p99 ${shown(p99Ms)} ms${failures}`
 }
 
 /** Formats the results: percentiles, a histogram and the distribution between nodes. */
-export function describe(figures: Figures): string {
+export function formatResults(figures: Figures): string {
   const { requests, requestsPerSecond, failed, failures, latencyMs, maxMs, distribution, nodes } = figures
   const latencies = Object.entries({ ...latencyMs, max: maxMs }).map(([name, ms]) => [name, `${shown(ms)} ms`])
   const most = Math.max(...distribution.map((step) => step.requests))

@@ -10,7 +10,7 @@ export interface Step {
 const halvings = 30
 
 /** Returns the latencies of a histogram in microseconds as steps of 1, 2, 5, 10 …. */
-export function distributionOf(histogram: Histogram): readonly Step[] {
+export function computeDistribution(histogram: Histogram): readonly Step[] {
   const steps: Step[] = []
   let before = 0
   for (let i = 0; before < histogram.count; i++) {

@@ -7,10 +7,10 @@ import { replaceFile } from '../../../cli/output/replace-file.ts'
 import { readConfig } from '../../../config/config.ts'
 import { UsageError } from '../../../config/option-parser.ts'
 import { findNode } from '../../../mesh/discovery/find-node.ts'
-import { describe, lineOf } from './describe.ts'
-import { htmlReport } from './html-report.ts'
+import { formatResults, formatSecond } from './describe.ts'
+import { renderHtmlReport } from './html-report.ts'
 import { runFlood } from './run-flood.ts'
-import { type FloodRoute, floodRoutes, madeUpContexts, requestsOf } from './traffic.ts'
+import { buildRequests, createSampleContexts, type FloodRoute, floodRoutes } from './traffic.ts'
 
 interface FloodOptions {
   readonly discover?: boolean
@@ -55,7 +55,7 @@ export function addFloodCommand(program: Command, start: Start, env: NodeJS.Proc
       const api = known === undefined ? session.api : session.at(known)
       const { members } = (await api.request({ method: 'GET', path: '/mesh' })) as Mesh
       const nodes = members.filter(({ state }) => state === 'alive').map(({ url }) => url)
-      const requests = await trafficOf({ ...session, api }, options)
+      const requests = await planTraffic({ ...session, api }, options)
       const { terminal } = session
       terminal.err(
         `${nodes.length} nodes, ${seconds} s, ${rate === null ? 'without a rate limit' : `${rate} requests per second`}\n`,
@@ -63,9 +63,10 @@ export function addFloodCommand(program: Command, start: Start, env: NodeJS.Proc
       const headers = { 'content-type': 'application/json', ...session.credentials }
       const plan = { nodes, requests, headers, connections, rate, seconds, threads }
       let second = 0
-      const figures = await runFlood(plan, (figures) => terminal.err(`${lineOf(figures, ++second)}\n`))
-      await session.print(figures, () => `\n${describe(figures)}`)
-      if (report !== undefined) await replaceFile(report, htmlReport(figures, `Load test of ${nodes.length} nodes`))
+      const figures = await runFlood(plan, (figures) => terminal.err(`${formatSecond(figures, ++second)}\n`))
+      await session.print(figures, () => `\n${formatResults(figures)}`)
+      if (report !== undefined)
+        await replaceFile(report, renderHtmlReport(figures, `Load test of ${nodes.length} nodes`))
     }),
   )
 }
@@ -74,13 +75,19 @@ interface Mesh {
   readonly members: readonly { readonly url: string; readonly state: string }[]
 }
 
-async function trafficOf({ api, namespace, environment }: Session, { route, contexts }: FloodOptions) {
+async function planTraffic({ api, namespace, environment }: Session, { route, contexts }: FloodOptions) {
   const { flags } = (await api.request({ method: 'GET', path: '/flags', query: { namespace } })) as {
     readonly flags: readonly { readonly key: string }[]
   }
   if (flags.length === 0) throw new CommandError('The cluster has no flags. Create one with flags-mesh create.')
-  const subjects = contexts === undefined ? madeUpContexts() : await readContexts(contexts)
-  return requestsOf({ routes: route, flags: flags.map(({ key }) => key), contexts: subjects, namespace, environment })
+  const subjects = contexts === undefined ? createSampleContexts() : await readContexts(contexts)
+  return buildRequests({
+    routes: route,
+    flags: flags.map(({ key }) => key),
+    contexts: subjects,
+    namespace,
+    environment,
+  })
 }
 
 async function discover(env: NodeJS.ProcessEnv): Promise<string> {

@@ -11,7 +11,7 @@ interface Line {
 }
 
 /** Generates a page without scripts: the table, and a chart per second. */
-export function htmlReport(figures: Figures, title: string): string {
+export function renderHtmlReport(figures: Figures, title: string): string {
   const { timeline, latencyMs, maxMs, distribution, nodes } = figures
   const rate = { name: 'requests/s', color: '#2563eb', values: timeline.map(({ answered }) => answered) }
   const failures = { name: 'failed/s', color: '#dc2626', values: timeline.map(({ failed }) => failed) }

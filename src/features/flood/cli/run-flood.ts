@@ -2,7 +2,7 @@ import { extname } from 'node:path'
 import { createHistogram, type RecordableHistogram } from 'node:perf_hooks'
 import { setTimeout as delay } from 'node:timers/promises'
 import { Worker } from 'node:worker_threads'
-import { distributionOf, type Step } from './distribution.ts'
+import { computeDistribution, type Step } from './distribution.ts'
 import { type Causes, type DriverHistograms, type DriverTask, histogramOptions } from './driver.ts'
 
 export interface FloodPlan extends Omit<DriverTask, 'counts'> {
@@ -76,7 +76,7 @@ export async function runFlood(plan: FloodPlan, onSecond: (second: Second) => vo
     failures: summed(causes),
     latencyMs: Object.fromEntries(percentilesTold.map((part) => [`p${part}`, all.percentile(part) / 1_000])),
     maxMs: all.max / 1_000,
-    distribution: distributionOf(all),
+    distribution: computeDistribution(all),
     nodes: nodes.map((url, i) => ({ url, answered: counts[i * 2] ?? 0, failed: counts[i * 2 + 1] ?? 0 })),
     timeline,
   }

@@ -24,7 +24,7 @@ const madeUp = 1_000
 const countries = ['DE', 'FR', 'US', 'IN', 'BR']
 
 /** Returns a fixed set of typical shop customers. */
-export function madeUpContexts(): object[] {
+export function createSampleContexts(): object[] {
   return Array.from({ length: madeUp }, (_, i) => ({
     targetingKey: `user-${i}`,
     country: countries[i % countries.length],
@@ -34,18 +34,18 @@ export function madeUpContexts(): object[] {
 }
 
 /** Combines every route with every context and a changing flag. */
-export function requestsOf({ routes, flags, contexts, namespace, environment }: Traffic): FloodRequest[] {
+export function buildRequests({ routes, flags, contexts, namespace, environment }: Traffic): FloodRequest[] {
   const scope = new URLSearchParams({ ...(namespace && { namespace }), ...(environment && { environment }) })
   const query = scope.size > 0 ? `?${scope}` : ''
   const count = Math.min(requestsMax, routes.length * contexts.length)
   return Array.from({ length: count }, (_, i) => {
     const route = routes[i % routes.length] as FloodRoute
     const context = contexts[Math.floor(i / routes.length) % contexts.length] as object
-    return requestOf(route, flags[i % flags.length] as string, context, { query, scope })
+    return buildRequest(route, flags[i % flags.length] as string, context, { query, scope })
   })
 }
 
-function requestOf(
+function buildRequest(
   route: FloodRoute,
   flagKey: string,
   context: object,

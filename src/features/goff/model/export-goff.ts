@@ -17,7 +17,7 @@ import {
 } from '../../../formats/json-logic/flag-logic.ts'
 import { withoutPastSteps } from '../../../formats/json-logic/past-steps.ts'
 import type { GoffFlag, GoffRule } from './goff-document.ts'
-import { serveOf } from './goff-serve.ts'
+import { translateServe } from './goff-serve.ts'
 import { checkDepth, isWithinLimits, splitLists, splitLogic } from './query-limits.ts'
 import { writeQuery } from './write-query.ts'
 
@@ -42,7 +42,12 @@ export function exportGoff(
     const version = tags.find((tag) => tag.startsWith('version:'))?.slice('version:'.length)
     return {
       variations,
-      ...targetingOf({ ...flag, variations }, settings, new FlagLogic(source, environment, dialect), ignoresKeyless),
+      ...exportTargeting(
+        { ...flag, variations },
+        settings,
+        new FlagLogic(source, environment, dialect),
+        ignoresKeyless,
+      ),
       ...(version !== undefined && { version }),
       ...(metadata && { metadata }),
     }
@@ -66,7 +71,7 @@ const dialect: FlagDialect = {
 
 type Targeting = Pick<GoffFlag, 'targeting' | 'defaultRule' | 'disable' | 'bucketingKey'>
 
-function targetingOf(
+function exportTargeting(
   flag: FlagDefinition,
   settings: EffectiveSettings,
   logic: FlagLogic,
@@ -87,15 +92,15 @@ function targetingOf(
   const last = all.findIndex((rule) => isAlways(rule.if))
   if (last < 0) throw new Inexpressible('users without a matching rule get no variation')
   const reachable = all.slice(0, last + 1).filter((rule) => !ignoresKeyless || !guardedAttribute(rule, true, flag))
-  const { bucketBy, isGuarded, losesKeyless } = bucketingOf(reachable, first.length > 0, flag)
+  const { bucketBy, isGuarded, losesKeyless } = findBucketing(reachable, first.length > 0, flag)
   if (losesKeyless && !ignoresKeyless)
     throw new Inexpressible(
       `it has percentages, and users without "${bucketBy}" would lose the variation of its other rules`,
     )
   const served = (isGuarded ? reachable.slice(1) : reachable).map(
     (rule): GoffRule => ({
-      ...resultOf(rule.serve, flag),
-      ...(!isAlways(rule.if) && { query: queryOf(rule.if, logic) }),
+      ...exportServe(rule.serve, flag),
+      ...(!isAlways(rule.if) && { query: exportQuery(rule.if, logic) }),
     }),
   )
   const targeting = [
@@ -116,7 +121,7 @@ function targetingOf(
  * Returns the attribute that identifies the subjects. A flag with percentages has no value for contexts without it,
  * also where a rule would serve a variation. The import therefore adds a first rule, the guard.
  */
-function bucketingOf(
+function findBucketing(
   rules: readonly Rule[],
   hasMore: boolean,
   flag: FlagDefinition,
@@ -174,7 +179,7 @@ function isAlways(condition: Condition): boolean {
   return 'all' in condition && condition.all.length === 0
 }
 
-function resultOf(serve: Serve, { key }: FlagDefinition): GoffRule {
+function exportServe(serve: Serve, { key }: FlagDefinition): GoffRule {
   if ('variation' in serve) return { variation: serve.variation }
   if ('jsonLogic' in serve) throw new Inexpressible('it serves by JsonLogic')
   const { rollout } = serve
@@ -191,8 +196,10 @@ function resultOf(serve: Serve, { key }: FlagDefinition): GoffRule {
   if (algorithm !== 'goff')
     throw new Inexpressible(`its percentages use the algorithm "${algorithm}", and GO Feature Flag has only "goff"`)
   if (salt !== key) throw new Inexpressible('its percentages have a salt')
-  const rule = rollout.schedule ? { progressiveRollout: progressOf(rollout) } : { percentage: percentageOf(rollout) }
-  const again = serveOf(rule, oneAttribute(bucketBy), (date) => parseInstant(date) ?? 0)
+  const rule = rollout.schedule
+    ? { progressiveRollout: exportProgressiveRollout(rollout) }
+    : { percentage: exportPercentages(rollout) }
+  const again = translateServe(rule, oneAttribute(bucketBy), (date) => parseInstant(date) ?? 0)
   const {
     algorithm: ___,
     bucketBy: ____,
@@ -206,7 +213,7 @@ function resultOf(serve: Serve, { key }: FlagDefinition): GoffRule {
 }
 
 /** Restores the percentages from which the import calculated the weights. */
-function percentageOf({ weights, buckets = bucketsCount }: Rollout): Record<string, number> {
+function exportPercentages({ weights, buckets = bucketsCount }: Rollout): Record<string, number> {
   let end = 0
   let endInFloat = 0
   return Object.fromEntries(
@@ -224,7 +231,7 @@ function percentageOf({ weights, buckets = bucketsCount }: Rollout): Record<stri
   )
 }
 
-function progressOf({ schedule = [], curve }: Rollout): GoffRule['progressiveRollout'] {
+function exportProgressiveRollout({ schedule = [], curve }: Rollout): GoffRule['progressiveRollout'] {
   const [start, end, ...more] = schedule
   const [after, before] = start?.weights ?? []
   if (!start || !end || !after || !before || more.length > 0 || curve !== 'linear')
@@ -236,7 +243,7 @@ function progressOf({ schedule = [], curve }: Rollout): GoffRule['progressiveRol
   }
 }
 
-function queryOf(condition: Condition, logic: FlagLogic): string {
+function exportQuery(condition: Condition, logic: FlagLogic): string {
   const query = writeQuery(splitLists(condition))
   return query !== undefined && isWithinLimits(query) ? query : jsonQuery(logic.condition(condition))
 }

@@ -4,20 +4,20 @@ import type { Condition, GoffOperator, Json, Operator } from '../../../evaluatio
 import { findLongNumber, parseDefinition } from '../../../evaluation/model/values/whole-numbers.ts'
 import { always, never } from '../../../formats/join-conditions.ts'
 import { conditionOf } from '../../../formats/json-logic/flagd-conditions.ts'
-import { QueryError, type Token, tokensOf } from './goff-tokens.ts'
+import { QueryError, type Token, tokenize } from './goff-tokens.ts'
 
 /**
  * Translates a query of GO Feature Flag, in its own language or in JsonLogic. `and` and `or` have the same precedence,
  * from left to right. Throws QueryError.
  */
-export function conditionOfQuery(query: string): Condition {
+export function parseQuery(query: string): Condition {
   // Long lists become segments.
   if (query.length > segmentBytesMax)
     throw new QueryError(`is longer than ${segmentBytesMax} characters. Split its list into several rules`)
   const trimmed = query.trim()
   if (trimmed === '') return always
   if (trimmed.startsWith('{')) return conditionOf(strictly(parseExpression(trimmed)))
-  const reader = new QueryReader(tokensOf(trimmed))
+  const reader = new QueryReader(tokenize(trimmed))
   const condition = reader.query(1)
   reader.end()
   return condition
@@ -128,7 +128,7 @@ class QueryReader {
     const op = operators.get(word.text.toLowerCase())
     if (!op) throw new QueryError(`needs an operator at character ${word.at + 1}`)
     const values = op === 'goff:in' ? this.#list() : [this.#take('a value')]
-    return adapted(comparisonOf(attribute, op, values))
+    return adapted(buildComparison(attribute, op, values))
   }
 
   #list(): Token[] {
@@ -213,7 +213,7 @@ const ofVersions: Partial<Record<GoffOperator, Operator>> = {
 const equalities: ReadonlySet<GoffOperator> = new Set(['goff:eq', 'goff:ne'])
 const ofTexts: ReadonlySet<GoffOperator> = new Set(['goff:co', 'goff:sw', 'goff:ew'])
 
-function comparisonOf(attribute: string, op: GoffOperator, values: readonly Token[]): Condition {
+function buildComparison(attribute: string, op: GoffOperator, values: readonly Token[]): Condition {
   const [{ kind, text, at }] = values as [Token, ...Token[]]
   const senseless = new QueryError(`has a value at character ${at + 1} that this operator cannot compare`)
   if (values.some((value) => value.kind !== kind)) throw new QueryError('has a list of values of several types')
@@ -223,7 +223,7 @@ function comparisonOf(attribute: string, op: GoffOperator, values: readonly Toke
       return { attribute, op, values: values.map((value) => value.text.slice(1, -1)) }
     case 'whole':
       if (ofTexts.has(op)) throw senseless
-      return { attribute, op, values: values.map((value) => wholeOf(value)) }
+      return { attribute, op, values: values.map((value) => parseInteger(value)) }
     case 'fraction': {
       const ours = ofFractions[op]
       if (!ours) throw senseless
@@ -249,7 +249,7 @@ function wordComparison(attribute: string, op: GoffOperator, text: string, sense
   return { attribute, op, values: [text === 'true'] }
 }
 
-function wholeOf({ text, at }: Token): number {
+function parseInteger({ text, at }: Token): number {
   const number = Number(text)
   if (!Number.isSafeInteger(number)) throw new QueryError(`has a number at character ${at + 1} that is too large`)
   return number

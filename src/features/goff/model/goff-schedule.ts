@@ -21,7 +21,7 @@ type Step = NonNullable<GoffFlag['scheduledRollout']>[number]
  * Returns the states of a flag in chronological order: the initial state, then one per step of its scheduled rollout.
  * `toMs` parses a date.
  */
-export function spansOf(flag: GoffFlag, toMs: (date: string) => number): GoffSpan[] {
+export function listSpans(flag: GoffFlag, toMs: (date: string) => number): GoffSpan[] {
   const steps = (flag.scheduledRollout ?? [])
     .filter((step) => typeof step.date === 'string')
     .sort((one, other) => toMs(one.date as string) - toMs(other.date as string))

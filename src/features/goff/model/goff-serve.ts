@@ -13,15 +13,15 @@ export function isSplit({ percentage, progressiveRollout }: GoffRule): boolean {
 }
 
 /** `progressiveRollout` takes precedence over percentages, and these over a variation. */
-export function serveOf(rule: GoffRule, bucketBy: string | undefined, toMs: (date: string) => number): Served {
+export function translateServe(rule: GoffRule, bucketBy: string | undefined, toMs: (date: string) => number): Served {
   const bucketing: Bucketing = { algorithm: 'goff', ...(bucketBy === undefined ? {} : { bucketBy }) }
-  if (rule.progressiveRollout) return progressOf(rule.progressiveRollout, bucketing, toMs)
-  if (isSplit(rule)) return splitOf(rule.percentage ?? {}, bucketing)
+  if (rule.progressiveRollout) return translateProgressiveRollout(rule.progressiveRollout, bucketing, toMs)
+  if (isSplit(rule)) return translateSplit(rule.percentage ?? {}, bucketing)
   if (typeof rule.variation === 'string') return { serve: { variation: rule.variation } }
   return { within: '', message: 'serves nothing: it has no variation, percentage or progressiveRollout' }
 }
 
-function splitOf(percentage: Readonly<Record<string, number>>, bucketing: Bucketing): Served {
+function translateSplit(percentage: Readonly<Record<string, number>>, bucketing: Bucketing): Served {
   const within = '.percentage'
   // GO Feature Flag sorts the names in descending order.
   const names = Object.keys(percentage).sort().reverse()
@@ -47,7 +47,7 @@ function sumsExactly(shares: readonly number[], parts: number): boolean {
   return shares.length > 2 || Math.floor(shares.reduce((sum, share) => sum + share, 0) * 1_000) === parts * 10
 }
 
-function progressOf(
+function translateProgressiveRollout(
   { initial, end }: NonNullable<GoffRule['progressiveRollout']>,
   bucketing: Bucketing,
   toMs: (date: string) => number,

@@ -21,7 +21,7 @@ const patterns: readonly (readonly [Token['kind'], RegExp])[] = [
 const blanks = /^\s*/
 
 /** Splits a query into tokens in linear time. Throws QueryError. */
-export function tokensOf(query: string): Token[] {
+export function tokenize(query: string): Token[] {
   const tokens: Token[] = []
   let at = skip(query, 0)
   while (at < query.length) {

@@ -22,10 +22,10 @@ export function splitLogic(expression: Json): Json {
   if (!Array.isArray(operands)) return { [name]: operands }
   const [value = null, list] = operands
   if (name === 'in' && Array.isArray(list) && list.length > itemsMax)
-    return splitLogic({ or: chunksOf(list).map((part) => ({ in: [value, part] })) })
+    return splitLogic({ or: splitIntoChunks(list).map((part) => ({ in: [value, part] })) })
   if (operands.length <= itemsMax) return { [name]: operands }
   if (name === 'and' || name === 'or')
-    return splitLogic({ [name]: chunksOf(operands).map((part) => ({ [name]: part })) })
+    return splitLogic({ [name]: splitIntoChunks(operands).map((part) => ({ [name]: part })) })
   // Pairs of a condition and a result, and the last result.
   if (name === 'if')
     return { if: [...operands.slice(0, itemsMax - 2), splitLogic({ if: operands.slice(itemsMax - 2) })] }
@@ -40,11 +40,11 @@ export function splitLists(condition: Condition): Condition {
   if (!('attribute' in condition) || !/^(goff:)?in$/.test(condition.op)) return condition
   const { values = [] } = condition
   return values.length > itemsMax
-    ? { any: chunksOf(values).map((part) => ({ ...condition, values: part })) }
+    ? { any: splitIntoChunks(values).map((part) => ({ ...condition, values: part })) }
     : condition
 }
 
-function chunksOf<Item>(items: readonly Item[]): Item[][] {
+function splitIntoChunks<Item>(items: readonly Item[]): Item[][] {
   return Array.from({ length: Math.ceil(items.length / itemsMax) }, (_, index) =>
     items.slice(index * itemsMax, (index + 1) * itemsMax),
   )
@@ -56,12 +56,12 @@ export function isWithinLimits(query: string): boolean {
   const paths = plain.match(/[\w.:-]+/g) ?? []
   const operators = paths.filter((word) => word === 'and' || word === 'or')
   const isShort = paths.every((path) => path.split('.').length <= pathNamesMax)
-  return isShort && operators.length < itemsMax && depthOf(plain) <= queryDepthMax
+  return isShort && operators.length < itemsMax && measureDepth(plain) <= queryDepthMax
 }
 
 /** Throws Inexpressible for a query in JsonLogic that the engine rejects. */
 export function checkDepth(query: string): void {
-  if (depthOf(withoutTexts(query)) > jsonLogicDepthMax)
+  if (measureDepth(withoutTexts(query)) > jsonLogicDepthMax)
     throw new Inexpressible('its conditions are nested more deeply than GO Feature Flag supports')
 }
 
@@ -79,7 +79,7 @@ function withoutTexts(query: string): string {
   return plain
 }
 
-function depthOf(text: string): number {
+function measureDepth(text: string): number {
   let depth = 0
   let deepest = 0
   for (const character of text) {

@@ -10,9 +10,9 @@ import { joinPath, withoutUndefined } from '../../../evaluation/model/values/wel
 import { allOf, always } from '../../../formats/join-conditions.ts'
 import { readVendor, type Translated, type TranslatedDocument } from '../../../formats/read-vendor.ts'
 import { type GoffFlag, type GoffRule, goffDocument } from './goff-document.ts'
-import { conditionOfQuery } from './goff-query.ts'
-import { type GoffSpan, type GoffState, spansOf } from './goff-schedule.ts'
-import { isSplit, serveOf } from './goff-serve.ts'
+import { parseQuery } from './goff-query.ts'
+import { type GoffSpan, type GoffState, listSpans } from './goff-schedule.ts'
+import { isSplit, translateServe } from './goff-serve.ts'
 import { QueryError } from './goff-tokens.ts'
 
 /**
@@ -115,7 +115,7 @@ class FlagTranslation {
       )
       return { rules: [] }
     }
-    const [first, ...later] = spansOf(this.#flag, (date) => this.#toMs(date)) as [GoffSpan, ...GoffSpan[]]
+    const [first, ...later] = listSpans(this.#flag, (date) => this.#toMs(date)) as [GoffSpan, ...GoffSpan[]]
     const { rules, last } = this.#spanRules(first)
     const isPlain = later.length === 0 && last !== undefined && 'all' in last.if && last.if.all.length === 0
     // If the default rule applies to all other contexts, it becomes the fallthrough.
@@ -125,8 +125,8 @@ class FlagTranslation {
       return { rules, fallthrough: last.serve }
     const others = later
       .flatMap((span) => this.#spanRules(span))
-      .flatMap((span) => [...span.rules, ...listOf(span.last)])
-    return { rules: [...rules, ...listOf(last), ...others] }
+      .flatMap((span) => [...span.rules, ...toList(span.last)])
+    return { rules: [...rules, ...toList(last), ...others] }
   }
 
   /** Returns the rules of one time span. The default rule is the last of them. */
@@ -134,22 +134,22 @@ class FlagTranslation {
     const { state } = span
     // Without a schedule, `enabled` is false, and the rules stay for later.
     if (state.disable && this.#flag.scheduledRollout?.length) return { rules: [] }
-    const within = this.#windowOf(span)
-    const guard = this.#guardOf(state)
+    const within = this.#translateWindow(span)
+    const guard = this.#buildMissingKeyRule(state)
     const rules: Rule[] = guard ? [{ ...guard, if: together([...within, guard.if]) }] : []
     for (const [index, rule] of state.rules.entries()) {
       if (rule.disable) continue
       const path = `.targeting[${index}]`
-      const serve = this.#serveOf(rule, path)
-      const condition = this.#conditionOf(rule, path)
+      const serve = this.#translateServe(rule, path)
+      const condition = this.#translateCondition(rule, path)
       const described = rule.name ? { description: rule.name } : {}
       if (serve) rules.push({ ...described, if: together([...within, condition]), serve })
     }
-    const serve = this.#serveOf(state.defaultRule, '.defaultRule')
+    const serve = this.#translateServe(state.defaultRule, '.defaultRule')
     return serve ? { rules, last: { if: together(within), serve } } : { rules }
   }
 
-  #windowOf({ from, until, state }: GoffSpan): Condition[] {
+  #translateWindow({ from, until, state }: GoffSpan): Condition[] {
     const { start, end } = state.experimentation
     for (const date of [start, end]) if (date) this.#toMs(date)
     return [
@@ -164,7 +164,7 @@ class FlagTranslation {
    * Returns a first rule for contexts without the bucketing key. A flag with a rollout or a bucketing key has no value
    * for them, regardless of the rules that match. At 0% they get `false`, because the caller's default may be `true`.
    */
-  #guardOf({ rules, defaultRule }: GoffState): Rule | undefined {
+  #buildMissingKeyRule({ rules, defaultRule }: GoffState): Rule | undefined {
     const { bucketingKey, scheduledRollout } = this.#flag
     const steps = (scheduledRollout ?? []).flatMap(({ targeting }) => targeting ?? [])
     const hashes = [...rules, defaultRule, ...steps].some(isSplit)
@@ -185,16 +185,16 @@ class FlagTranslation {
     return !progressiveRollout && served.every((name) => this.#flag.variations[name] === false) ? served[0] : undefined
   }
 
-  #serveOf(rule: GoffRule, path: string): Serve | undefined {
-    const served = serveOf(rule, this.#flag.bucketingKey || undefined, (date) => this.#toMs(date))
+  #translateServe(rule: GoffRule, path: string): Serve | undefined {
+    const served = translateServe(rule, this.#flag.bucketingKey || undefined, (date) => this.#toMs(date))
     if ('serve' in served) return served.serve
     this.#issue(path + served.within, served.message)
     return undefined
   }
 
-  #conditionOf({ query }: GoffRule, path: string): Condition {
+  #translateCondition({ query }: GoffRule, path: string): Condition {
     try {
-      return conditionOfQuery(query ?? '')
+      return parseQuery(query ?? '')
     } catch (error) {
       if (!(error instanceof QueryError)) throw error
       this.#issue(`${path}.query`, error.message)
@@ -223,6 +223,6 @@ function together(conditions: readonly Condition[]): Condition {
   return allOf(conditions.flatMap((condition) => ('all' in condition ? condition.all : [condition])))
 }
 
-function listOf<Item>(item: Item | undefined): Item[] {
+function toList<Item>(item: Item | undefined): Item[] {
   return item === undefined ? [] : [item]
 }

@@ -1,17 +1,17 @@
 import type { Condition, Json } from '../../../evaluation/model/model.ts'
 import { sameJson } from '../../../evaluation/model/values/same-json.ts'
-import { conditionOfQuery } from './goff-query.ts'
+import { parseQuery } from './goff-query.ts'
 import { QueryError } from './goff-tokens.ts'
 
 /**
- * Returns the query that `conditionOfQuery` parses into this condition, or undefined if there is none. The round trip
+ * Returns the query that `parseQuery` parses into this condition, or undefined if there is none. The round trip
  * is checked, so the translation is always exact.
  */
 export function writeQuery(condition: Condition): string | undefined {
   const query = write(condition)
   if (query === undefined) return undefined
   try {
-    return sameJson(conditionOfQuery(query), condition) ? query : undefined
+    return sameJson(parseQuery(query), condition) ? query : undefined
   } catch (error) {
     if (error instanceof QueryError) return undefined
     throw error

@@ -16,9 +16,15 @@ import { type Variations, weightWithoutSubject } from '../../../evaluation/model
 import type { ExportSource } from '../../../formats/export-source.ts'
 import { Inexpressible } from '../../../formats/inexpressible.ts'
 import { type Case, overrideCases } from '../../../formats/override-cases.ts'
-import { ClauseWriter, existing, exportSegment, placesOf, type SegmentExport } from './export-conditions.ts'
+import {
+  ClauseWriter,
+  createExistsClause,
+  exportSegment,
+  locateAttribute,
+  type SegmentExport,
+} from './export-conditions.ts'
 import type { Clause, ExportedFlag, ExportedSegment, Served } from './export-document.ts'
-import { partsABasisPoint } from './launchdarkly-conditions.ts'
+import { partsPerBasisPoint } from './launchdarkly-conditions.ts'
 
 /** A flag in LaunchDarkly's format, with all segments that its evaluation needs. */
 export interface FlagExport {
@@ -38,7 +44,7 @@ export function exportFlag(flag: Flag, environment: string, source: ExportSource
     const settings = getEffectiveSettings(flag, environment)
     const writer = new ClauseWriter()
     const isOn = isOnAt(settings, source.nowMs)
-    const decision = isOn ? decisionOf(flag, environment, writer, source) : undefined
+    const decision = isOn ? exportDecision(flag, environment, writer, source) : undefined
     const off = isOn && !decision ? undefined : settings.targeting.offVariation
     const isForClients = isAvailableToBrowsers(flag)
     const exported: ExportedFlag = {
@@ -59,7 +65,7 @@ export function exportFlag(flag: Flag, environment: string, source: ExportSource
       trackEventsFallthrough: decision?.trackEventsFallthrough ?? false,
       debugEventsUntilDate: null,
     }
-    return { flag: exported, segments: segmentsFor(writer, source) }
+    return { flag: exported, segments: collectSegments(writer, source) }
   } catch (error) {
     if (error instanceof Inexpressible) return error.message
     throw error
@@ -69,14 +75,19 @@ export function exportFlag(flag: Flag, environment: string, source: ExportSource
 type Decision = Pick<ExportedFlag, 'salt' | 'prerequisites' | 'rules' | 'fallthrough' | 'trackEventsFallthrough'>
 
 /** Returns what decides while the flag is on, or undefined if all contexts get the default value of the caller. */
-function decisionOf(flag: Flag, environment: string, writer: ClauseWriter, source: ExportSource): Decision | undefined {
+function exportDecision(
+  flag: Flag,
+  environment: string,
+  writer: ClauseWriter,
+  source: ExportSource,
+): Decision | undefined {
   const { nowMs } = source
   const { targeting } = getEffectiveSettings(flag, environment)
   const { overrides = {}, rules = [], fallthrough, offVariation, prerequisites = [] } = targeting
   const names = Object.keys(flag.variations)
   const compared = (condition: Condition, serve: Serve) => {
     const trackEvents = 'rollout' in serve && isCompared(serve.rollout, flag.experiment)
-    return casesOf(condition, serve, { ...flag, offVariation }, nowMs).map((one) => ({ ...one, trackEvents }))
+    return listCases(condition, serve, { ...flag, offVariation }, nowMs).map((one) => ({ ...one, trackEvents }))
   }
   const cases = [
     ...overrideCases(overrides, offVariation).map((one) => ({ ...withTypes(one), trackEvents: false })),
@@ -88,7 +99,7 @@ function decisionOf(flag: Flag, environment: string, writer: ClauseWriter, sourc
   }
   const salts = new FlagSalt(flag.key)
   const all = [...cases, ...compared({ all: [] }, fallthrough)].flatMap(({ if: condition, serve, trackEvents }) => {
-    const clauses = writer.clausesOf(condition)
+    const clauses = writer.toClauses(condition)
     return servedBy(serve, names, salts, nowMs).map(({ served, where }) => ({
       served,
       trackEvents,
@@ -99,7 +110,7 @@ function decisionOf(flag: Flag, environment: string, writer: ClauseWriter, sourc
   const others = all.pop() as (typeof all)[number]
   return {
     salt: salts.salt,
-    prerequisites: prerequisites.map((one) => prerequisiteOf(one, environment, source)),
+    prerequisites: prerequisites.map((one) => exportPrerequisite(one, environment, source)),
     rules: all.map(({ clauses, trackEvents, served }, index) => ({
       id: String(index),
       clauses,
@@ -125,7 +136,7 @@ class FlagSalt {
   }
 
   /** Returns the seed of a rollout, or undefined if it uses the salt of the flag. Throws Inexpressible. */
-  seedOf(salt = `${this.#flagKey}.${this.#flagKey}`): number | undefined {
+  parseSeed(salt = `${this.#flagKey}.${this.#flagKey}`): number | undefined {
     if (/^-?[1-9]\d{0,8}$/.test(salt)) return Number(salt)
     const own = salt.startsWith(`${this.#flagKey}.`) ? salt.slice(this.#flagKey.length + 1) : undefined
     if (own === undefined) throw new Inexpressible('its rollout has the salt of another flag')
@@ -148,14 +159,17 @@ function servedBy(
   if ('variation' in serve) return [{ served: { variation: names.indexOf(serve.variation) }, where: [] }]
   if (!('rollout' in serve)) throw new Inexpressible('it serves by an expression')
   const { bucketBy = 'targetingKey', salt } = serve.rollout
-  const seed = salts.seedOf(salt)
+  const seed = salts.parseSeed(salt)
   const variations = computeCurrentWeights(serve.rollout, nowMs).map(({ variation, weight }) => {
-    return { variation: names.indexOf(variation), weight: Math.round(weight * partsABasisPoint) }
+    return { variation: names.indexOf(variation), weight: Math.round(weight * partsPerBasisPoint) }
   })
-  const places = placesOf(String(bucketBy))
+  const places = locateAttribute(String(bucketBy))
   return places.map(({ contextKind, attribute }, index) => {
     const rollout = { contextKind, bucketBy: attribute, ...(seed !== undefined && { seed }), variations }
-    return { served: { rollout }, where: index < places.length - 1 ? [existing({ contextKind, attribute })] : [] }
+    return {
+      served: { rollout },
+      where: index < places.length - 1 ? [createExistsClause({ contextKind, attribute })] : [],
+    }
   })
 }
 
@@ -174,7 +188,7 @@ function withTypes({ if: condition, serve }: Case): Case {
  * Returns what a condition serves. A rollout of another algorithm must serve one variation to all subjects. It becomes
  * two cases if contexts without a subject get another variation.
  */
-function casesOf(condition: Condition, serve: Serve, flag: Variations, nowMs: number): readonly Case[] {
+function listCases(condition: Condition, serve: Serve, flag: Variations, nowMs: number): readonly Case[] {
   if (!('rollout' in serve)) return [{ if: condition, serve }]
   const { rollout } = serve
   if ((rollout.coverage ?? bucketsCount) < bucketsCount || isMoving(rollout, nowMs))
@@ -198,7 +212,11 @@ function isMoving({ curve, schedule = [] }: Rollout, nowMs: number): boolean {
 }
 
 /** In LaunchDarkly, a flag that is off never satisfies a prerequisite. */
-function prerequisiteOf({ flag: key, variations, enabled }: Prerequisite, environment: string, source: ExportSource) {
+function exportPrerequisite(
+  { flag: key, variations, enabled }: Prerequisite,
+  environment: string,
+  source: ExportSource,
+) {
   const parent = source.flag(key)
   if (!parent) throw new Inexpressible(`there is no flag "${key}", which it depends on`)
   const [only, ...others] = variations
@@ -213,7 +231,7 @@ function prerequisiteOf({ flag: key, variations, enabled }: Prerequisite, enviro
 /** Cached, because many flags refer to the same segment, and SDKs receive only changed ones. */
 const ofSegments = new WeakMap<SegmentDefinition, SegmentExport | Inexpressible>()
 
-function segmentExportOf(segment: SegmentDefinition): SegmentExport {
+function getSegmentExport(segment: SegmentDefinition): SegmentExport {
   let made = ofSegments.get(segment)
   if (!made) {
     try {
@@ -229,14 +247,14 @@ function segmentExportOf(segment: SegmentDefinition): SegmentExport {
 }
 
 /** Returns the generated segments, and those of the user with all that they refer to. */
-function segmentsFor({ generated, references }: ClauseWriter, source: ExportSource): Map<string, ExportedSegment> {
+function collectSegments({ generated, references }: ClauseWriter, source: ExportSource): Map<string, ExportedSegment> {
   const segments = new Map(generated)
   const wanted = new Set(references)
   // The loop includes the entries that it adds.
   for (const key of wanted) {
     const definition = source.segment(key)
     if (!definition) throw new Inexpressible(`there is no segment "${key}"`)
-    const made = segmentExportOf(definition)
+    const made = getSegmentExport(definition)
     for (const [name, one] of made.generated) {
       if (source.segment(name) && (source.isSegmentUsed?.(name) ?? true))
         throw new Inexpressible(`the segment "${key}" has a percentage with the salt of the segment "${name}"`)

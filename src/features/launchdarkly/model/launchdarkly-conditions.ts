@@ -19,7 +19,7 @@ export function keyAttribute(contextKind: string | null | undefined): string {
 }
 
 /** Matches contexts whose key is in a list. */
-export function keyIn(contextKind: string | null | undefined, values: readonly string[]): Condition {
+export function matchKeys(contextKind: string | null | undefined, values: readonly string[]): Condition {
   return { attribute: keyAttribute(contextKind), op: 'in', values: [...values] }
 }
 
@@ -38,7 +38,7 @@ const textual: Readonly<Record<string, readonly [positive: Operator, negative?: 
 const typed: ReadonlySet<string> = new Set(launchDarklyOperatorNames)
 
 /** Translates a clause. Adds an issue if there is no equivalent. */
-export function clauseCondition(clause: LdClause, at: string, scope: Scope): Condition {
+export function translateClause(clause: LdClause, at: string, scope: Scope): Condition {
   const { op, contextKind } = clause
   const values = clause.values ?? []
   const negate = clause.negate ?? false
@@ -47,12 +47,12 @@ export function clauseCondition(clause: LdClause, at: string, scope: Scope): Con
     const member = anyOf(keys.map((segment) => ({ segment })))
     return negate ? { not: member } : member
   }
-  const path = pathOf(clause.attribute ?? '', contextKind)
+  const path = parseReference(clause.attribute ?? '', contextKind)
   const [name, ...deeper] = path
   if (name === 'kind' && deeper.length === 0) return kindCondition(op, values, negate, at, scope)
   if (name === 'anonymous' && deeper.length === 0)
     return anonymousCondition(contextKind, op === 'in' ? values : [], negate)
-  const attribute = attributeOf(path, contextKind)
+  const attribute = translateAttribute(path, contextKind)
   if (attribute === undefined) return unusable(`${at}.attribute`, `"${clause.attribute}" has no equivalent`, scope)
 
   const texts = values.filter((value) => typeof value === 'string')
@@ -90,7 +90,7 @@ function kindCondition(op: string, values: readonly Json[], negate: boolean, at:
 /** A context without this attribute counts as not anonymous. It is a boolean, which only `in` can match. */
 function anonymousCondition(contextKind: LdClause['contextKind'], values: readonly Json[], negate: boolean): Condition {
   const isAnonymous: Condition = {
-    attribute: attributeOf(['anonymous'], contextKind) ?? '',
+    attribute: translateAttribute(['anonymous'], contextKind) ?? '',
     op: 'launchdarkly:in',
     values: [true],
   }
@@ -103,7 +103,7 @@ function anonymousCondition(contextKind: LdClause['contextKind'], values: readon
  * Returns the names on the way to an attribute. `/address/city` is a path, except in data from before context kinds.
  * Returns an empty list for invalid references.
  */
-function pathOf(reference: string, contextKind: string | null | undefined): readonly string[] {
+function parseReference(reference: string, contextKind: string | null | undefined): readonly string[] {
   if (!contextKind || !reference.startsWith('/')) return reference === '' ? [] : [reference]
   const names = reference.slice(1).split('/')
   if (names.some((name) => name === '' || /~(?![01])/.test(name))) return []
@@ -114,7 +114,7 @@ function pathOf(reference: string, contextKind: string | null | undefined): read
  * Returns the attribute in contexts of Flags. The context of the kind `user` is the context itself; every other kind is
  * an object in it. Returns undefined if dots in names make this ambiguous.
  */
-function attributeOf(path: readonly string[], contextKind: string | null | undefined): string | undefined {
+function translateAttribute(path: readonly string[], contextKind: string | null | undefined): string | undefined {
   const [name, ...deeper] = path
   if (name === undefined || name === '_meta') return undefined
   const isUser = (contextKind ?? userKind) === userKind
@@ -130,8 +130,8 @@ interface Hashing {
 }
 
 /** Translates what a percentage hashes. Returns undefined and adds an issue if the attribute has no equivalent. */
-export function bucketingOf({ contextKind, bucketBy, salt }: Hashing, at: string, scope: Scope) {
-  const attribute = attributeOf(pathOf(bucketBy || 'key', contextKind), contextKind)
+export function translateBucketing({ contextKind, bucketBy, salt }: Hashing, at: string, scope: Scope) {
+  const attribute = translateAttribute(parseReference(bucketBy || 'key', contextKind), contextKind)
   if (attribute === undefined) {
     scope.faults.push({ path: `${at}.bucketBy`, message: `"${bucketBy}" has no equivalent` })
     return undefined
@@ -144,12 +144,12 @@ export function bucketingOf({ contextKind, bucketBy, salt }: Hashing, at: string
 }
 
 /** LaunchDarkly counts thousandths of a percent. */
-export const partsABasisPoint = 10
+export const partsPerBasisPoint = 10
 
 /** Matches a share of the subjects. `weight` is in thousandths of a percent. */
 export function shareCondition(hashing: Hashing, weight: number, at: string, scope: Scope): Condition {
-  if (weight >= 10_000 * partsABasisPoint) return always
-  const bucketing = bucketingOf(hashing, at, scope)
-  const bucket: BucketCondition | undefined = bucketing && { ...bucketing, below: weight / partsABasisPoint }
+  if (weight >= 10_000 * partsPerBasisPoint) return always
+  const bucketing = translateBucketing(hashing, at, scope)
+  const bucket: BucketCondition | undefined = bucketing && { ...bucketing, below: weight / partsPerBasisPoint }
   return bucket ? { bucket } : never
 }

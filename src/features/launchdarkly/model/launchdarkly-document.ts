@@ -150,11 +150,11 @@ export function readLaunchDarkly(body: unknown): LdProject {
   const faults = isObject(body) ? unusableIssues(body) : []
   if (faults.length > 0) throw new FlagsError('MALFORMED', `${faults[0]?.message} Nothing was imported.`, { faults })
   const warnings: Warning[] = []
-  const read = projectIn(body, { kind, warnings })
+  const read = readProject(body, { kind, warnings })
   return { ...read, warnings: [...read.warnings, ...warnings] }
 }
 
-function projectIn(body: unknown, expected: Expected): LdProject {
+function readProject(body: unknown, expected: Expected): LdProject {
   if (isObject(body) && Array.isArray(body.items)) return projectOfRest(readVendor(restFlags, body, expected))
   if (isObject(body) && 'descriptions' in body) return combined(readVendor(project, body, expected))
   return combined({ environments: { '': readVendor(environment, body, expected) }, descriptions: {} })
@@ -177,7 +177,7 @@ function unusableIssues(body: Readonly<Record<string, unknown>>) {
   return [{ path: 'items', message: 'The response contains no rules. Request it with summary=0.' }]
 }
 
-function purposeOf(described: LdDescription | undefined): LdFlag['purpose'] {
+function readPurpose(described: LdDescription | undefined): LdFlag['purpose'] {
   const purpose = described?.purpose
   return purpose === 'migration' || purpose === 'holdout' ? purpose : undefined
 }
@@ -202,7 +202,7 @@ function projectOfRest({ items, totalCount }: z.infer<typeof restFlags>): LdProj
       origin,
       variations: item.variations.map(({ value }) => value),
       description: item,
-      purpose: purposeOf(item),
+      purpose: readPurpose(item),
       settings: new Map(settings),
     }
     return [item.key, flag]
@@ -232,7 +232,7 @@ function combined({ environments, descriptions }: z.infer<typeof project>): LdPr
       origin,
       variations: variations ?? [],
       description: described ?? { clientSideAvailability },
-      purpose: found.some((one) => isObject(one.flag.migration)) ? 'migration' : purposeOf(described),
+      purpose: found.some((one) => isObject(one.flag.migration)) ? 'migration' : readPurpose(described),
       settings: new Map(found.map(({ name, flag: configuration, at }) => [name, { configuration, at }])),
     }
     return [[key, flag]]

@@ -4,13 +4,13 @@ import { joinPath, withoutUndefined } from '../../../evaluation/model/values/wel
 import { replaceNonJson } from '../../../evaluation/model/values/whole-numbers.ts'
 import { allOf, anyOf } from '../../../formats/join-conditions.ts'
 import type { Translated } from '../../../formats/read-vendor.ts'
-import { clauseCondition, keyIn, type Scope, shareCondition } from './launchdarkly-conditions.ts'
+import { matchKeys, type Scope, shareCondition, translateClause } from './launchdarkly-conditions.ts'
 import type { LdProject, LdSegment } from './launchdarkly-document.ts'
 
 export interface TranslatedSegments {
   readonly definitions: readonly Translated[]
   /** Returns the key of a segment for the flags of an environment, or undefined if it does not exist there. */
-  readonly keyIn: (environment: string, key: string) => string | undefined
+  readonly resolveKey: (environment: string, key: string) => string | undefined
 }
 
 type Name = (environment: string, key: string) => string | undefined
@@ -21,7 +21,7 @@ type Name = (environment: string, key: string) => string | undefined
  */
 export function translateSegments({ environments, segments }: LdProject, issues: InputIssue[]): TranslatedSegments {
   // Responses of the REST API contain flags only. The import then checks whether their segments exist.
-  if (!segments) return { definitions: [], keyIn: (_environment, key) => key }
+  if (!segments) return { definitions: [], resolveKey: (_environment, key) => key }
   const live = new Map(
     environments.map((name) => {
       const all = Object.entries(segments.get(name) ?? {}).filter(([, segment]) => !segment.deleted)
@@ -38,7 +38,7 @@ export function translateSegments({ environments, segments }: LdProject, issues:
     })
 
   const shared = new Set(keys)
-  const nameOf: Name = (environment, key) => {
+  const resolveKey: Name = (environment, key) => {
     if (!live.get(environment)?.has(key)) return undefined
     return shared.has(key) ? key : `${key}.${environment}`
   }
@@ -46,18 +46,18 @@ export function translateSegments({ environments, segments }: LdProject, issues:
   for (let before = -1; before !== shared.size; ) {
     before = shared.size
     for (const key of shared) {
-      const forms = translate(key, nameOf, []).map(({ definition }) => JSON.stringify(definition, replaceNonJson))
+      const forms = translate(key, resolveKey, []).map(({ definition }) => JSON.stringify(definition, replaceNonJson))
       if (new Set(forms).size > 1) shared.delete(key)
     }
   }
   const definitions = keys.flatMap((key) => {
-    const all = translate(key, nameOf, issues)
+    const all = translate(key, resolveKey, issues)
     const origin = joinPath('segments', key)
     return (shared.has(key) ? all.slice(0, 1) : all).map(({ environment, definition }) => {
-      return { origin, definition: { ...definition, key: nameOf(environment, key) } }
+      return { origin, definition: { ...definition, key: resolveKey(environment, key) } }
     })
   })
-  return { definitions, keyIn: nameOf }
+  return { definitions, resolveKey }
 }
 
 /**
@@ -72,16 +72,16 @@ function translateSegment(key: string, segment: LdSegment, scope: Scope): Omit<S
   const included = (segment.included ?? []).toSorted()
   const listed = new Set(included)
   const excluded = (segment.excluded ?? []).filter((id) => !listed.has(id)).toSorted()
-  const contextsOf = (targets: LdSegment['includedContexts']): Condition[] =>
-    (targets ?? []).flatMap(({ contextKind, values }) => (values?.length ? [keyIn(contextKind, values)] : []))
-  const includedContexts = contextsOf(segment.includedContexts)
-  const excludedContexts = contextsOf(segment.excludedContexts)
+  const translateTargets = (targets: LdSegment['includedContexts']): Condition[] =>
+    (targets ?? []).flatMap(({ contextKind, values }) => (values?.length ? [matchKeys(contextKind, values)] : []))
+  const includedContexts = translateTargets(segment.includedContexts)
+  const excludedContexts = translateTargets(segment.excludedContexts)
   const isExcludedFirst = includedContexts.length === 0
-  if (!isExcludedFirst && excluded.length > 0) excludedContexts.push(keyIn('user', excluded))
+  if (!isExcludedFirst && excluded.length > 0) excludedContexts.push(matchKeys('user', excluded))
   const rules = (segment.rules ?? []).map((rule, index): Condition => {
     const ruleAt = `${at}.rules[${index}]`
     const conditions = (rule.clauses ?? []).map((clause, place) =>
-      clauseCondition(clause, `${ruleAt}.clauses[${place}]`, scope),
+      translateClause(clause, `${ruleAt}.clauses[${place}]`, scope),
     )
     const { weight, bucketBy, rolloutContextKind: contextKind } = rule
     if (weight === null || weight === undefined) return allOf(conditions)

@@ -16,12 +16,12 @@ import { independent } from '../../../formats/independent-settings.ts'
 import { allOf } from '../../../formats/join-conditions.ts'
 import type { Translated, TranslatedDocument } from '../../../formats/read-vendor.ts'
 import {
-  bucketingOf,
-  clauseCondition,
   keyAttribute,
-  keyIn,
-  partsABasisPoint,
+  matchKeys,
+  partsPerBasisPoint,
   type Scope,
+  translateBucketing,
+  translateClause,
 } from './launchdarkly-conditions.ts'
 import {
   type LdConfiguration,
@@ -120,7 +120,7 @@ function translateFlag(flag: LdFlag, translation: Translation): Translated {
   const names = translation.variations.get(key) ?? []
   const areFewTargets = hasFewTargets(flag)
   const settings = new Map(
-    [...flag.settings.keys()].map((name) => [name, settingsOf(flag, name, areFewTargets, translation)]),
+    [...flag.settings.keys()].map((name) => [name, translateSettings(flag, name, areFewTargets, translation)]),
   )
   const top = settings.get(topLevel) ?? settings.values().next().value ?? {}
   const others = [...settings].flatMap(([name, own]) => {
@@ -130,7 +130,7 @@ function translateFlag(flag: LdFlag, translation: Translation): Translated {
     return [[name, independent(own, top)]]
   })
   const isForPages = isAvailableToPages(flag)
-  for (const needed of isForPages ? prerequisitesOf(flag) : []) {
+  for (const needed of isForPages ? listPrerequisites(flag) : []) {
     const other = translation.project.flags.get(needed)
     if (!other || isAvailableToPages(other)) continue
     const message = `is available to client-side SDKs, but not its prerequisite "${needed}": make both available, or none`
@@ -158,12 +158,12 @@ function isAvailableToPages({ description: { clientSideAvailability: availabilit
   return !availability || availability.usingEnvironmentId === true || availability.usingMobileKey === true
 }
 
-function prerequisitesOf({ settings }: LdFlag): Iterable<string> {
+function listPrerequisites({ settings }: LdFlag): Iterable<string> {
   const needed = [...settings.values()].flatMap(({ configuration }) => configuration.prerequisites ?? [])
   return new Set(needed.map(({ key }) => key))
 }
 
-function settingsOf(
+function translateSettings(
   flag: LdFlag,
   environment: string,
   areFewTargets: boolean,
@@ -171,14 +171,14 @@ function settingsOf(
 ): EnvironmentSettings {
   const { configuration, at } = flag.settings.get(environment) as { configuration: LdConfiguration; at: string }
   const { segments, faults } = translation
-  const scope: Scope = { segment: (key) => segments.keyIn(environment, key), faults }
+  const scope: Scope = { segment: (key) => segments.resolveKey(environment, key), faults }
   const names = translation.variations.get(flag.key) ?? []
   const variationAt = (index: number, path: string) => {
     const name = names[index]
     if (name === undefined) faults.push({ path, message: `refers to the variation ${index}, which does not exist` })
     return name ?? ''
   }
-  const serveOf = (served: LdServed, path: string): Serve => {
+  const translateServe = (served: LdServed, path: string): Serve => {
     const { variation, rollout } = served
     if (typeof variation === 'number') return { variation: variationAt(variation, `${path}.variation`) }
     const weights = cumulated(rollout?.variations ?? []).map(({ variation, weight }, index) => {
@@ -192,7 +192,7 @@ function settingsOf(
     // An experiment always hashes the key.
     const bucketBy = rollout.kind === 'experiment' ? undefined : rollout.bucketBy
     const salt = typeof seed === 'number' ? String(seed) : `${flag.key}.${configuration.salt ?? ''}`
-    const bucketing = bucketingOf({ contextKind, bucketBy, salt }, `${path}.rollout`, scope)
+    const bucketing = translateBucketing({ contextKind, bucketBy, salt }, `${path}.rollout`, scope)
     return { rollout: { ...bucketing, weights } }
   }
 
@@ -202,13 +202,13 @@ function settingsOf(
   const rules = (configuration.rules ?? []).map((rule, index): Rule => {
     const ruleAt = `${at}.rules[${index}]`
     const clauses = (rule.clauses ?? []).map((clause, place) =>
-      clauseCondition(clause, `${ruleAt}.clauses[${place}]`, scope),
+      translateClause(clause, `${ruleAt}.clauses[${place}]`, scope),
     )
     return withoutUndefined({
       id: rule.id ?? rule._id ?? undefined,
       description: rule.description || undefined,
       if: allOf(clauses),
-      serve: serveOf(rule, ruleAt),
+      serve: translateServe(rule, ruleAt),
     })
   })
   const prerequisites = (configuration.prerequisites ?? []).map(({ key, variation }, index) =>
@@ -225,7 +225,7 @@ function settingsOf(
     prerequisites: prerequisites.length > 0 ? prerequisites : undefined,
     overrides,
     rules: all.length > 0 ? all : undefined,
-    fallthrough: serveOf(configuration.fallthrough ?? {}, `${at}.fallthrough`),
+    fallthrough: translateServe(configuration.fallthrough ?? {}, `${at}.fallthrough`),
   })
 }
 
@@ -250,12 +250,12 @@ function translatePrerequisite(
 
 /** Converts weights in thousandths of a percent. The last one gets what is missing, and nothing exceeds the total. */
 function cumulated(variations: readonly { readonly variation: number; readonly weight: number }[]) {
-  const total = 10_000 * partsABasisPoint
+  const total = 10_000 * partsPerBasisPoint
   let end = 0
   return variations.map(({ variation, weight }, index) => {
     const start = end
     end = index === variations.length - 1 ? total : Math.min(total, end + weight)
-    return { variation, weight: (end - start) / partsABasisPoint }
+    return { variation, weight: (end - start) / partsPerBasisPoint }
   })
 }
 
@@ -305,7 +305,7 @@ function translateTargets(
     return { rules: [], overrides: { [keyAttribute(first.contextKind)]: Object.fromEntries(variations) } }
   }
   const rules = listed.map(({ contextKind, values, variation }) => {
-    return { if: keyIn(contextKind, values), serve: { variation } }
+    return { if: matchKeys(contextKind, values), serve: { variation } }
   })
   return { rules }
 }

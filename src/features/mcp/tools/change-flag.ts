@@ -2,9 +2,9 @@ import { z } from 'zod'
 import { flagPath } from '../api.ts'
 import { changeCommand } from '../command-text.ts'
 import type { PlannedWrite } from '../confirmation.ts'
-import { environment, key, namespace, patch, reason, version, writingTool } from '../tool.ts'
+import { defineWritingTool, environment, key, namespace, patch, reason, version } from '../tool.ts'
 
-export const changeFlag = writingTool({
+export const changeFlag = defineWritingTool({
   name: 'change_flag',
   title: 'Change a flag',
   description:
@@ -16,7 +16,7 @@ export const changeFlag = writingTool({
       path: flagPath(key),
       query: { namespace: query.namespace },
     })
-    return plannedChange({ key, patch, version: version ?? String(flag.version), query })
+    return planChange({ key, patch, version: version ?? String(flag.version), query })
   },
 })
 
@@ -30,18 +30,18 @@ interface Change {
   readonly query: NonNullable<PlannedWrite['request']['query']>
 }
 
-export function plannedChange({ key, effect = `Change ${key}`, patch, version, query }: Change): PlannedWrite {
+export function planChange({ key, effect = `Change ${key}`, patch, version, query }: Change): PlannedWrite {
   const request = { method: 'PATCH', path: flagPath(key), query, body: patch, ifMatch: version } as const
   return {
     flag: key,
-    effect: `${effect} in ${placesOf(patch, query.environment).join(' and ')}`,
+    effect: `${effect} in ${listPatchedEnvironments(patch, query.environment).join(' and ')}`,
     request,
     command: changeCommand(key, request),
   }
 }
 
 /** Returns the environments that a patch changes. The settings of `default` apply wherever others are missing. */
-function placesOf(patch: object, environment = 'default'): string[] {
+function listPatchedEnvironments(patch: object, environment = 'default'): string[] {
   if (environment !== 'default') return [environment]
   const { environments, ...shared } = patch as { readonly environments?: object }
   const isShared = environments === undefined || Object.keys(shared).length > 0

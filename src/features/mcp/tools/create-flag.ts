@@ -2,9 +2,9 @@ import { z } from 'zod'
 import type { Json } from '../../../evaluation/model/model.ts'
 import { findCommonType } from '../../../evaluation/model/values/typed-values.ts'
 import { commandText } from '../command-text.ts'
-import { key, namespace, reason, writingTool } from '../tool.ts'
+import { defineWritingTool, key, namespace, reason } from '../tool.ts'
 
-export const createFlag = writingTool({
+export const createFlag = defineWritingTool({
   name: 'create_flag',
   title: 'Create a flag',
   description:

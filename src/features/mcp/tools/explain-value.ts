@@ -1,7 +1,7 @@
 import { z } from 'zod'
 import type { Reason } from '../../../evaluation/model/model.ts'
 import { findEnvironment } from '../api.ts'
-import { environment, key, namespace, readingTool } from '../tool.ts'
+import { defineReadingTool, environment, key, namespace } from '../tool.ts'
 
 /** How to change the value, by the reason for it. */
 const nextSteps: Partial<Record<Reason, string>> = {
@@ -15,7 +15,7 @@ const withoutId = 'Send the id of the user as targetingKey. Percentages and list
 const chooseEnvironment =
   'Other environments serve another value (differsIn). Ask again with the environment that the application uses.'
 
-export const explainValue = readingTool({
+export const explainValue = defineReadingTool({
   name: 'explain_value',
   title: 'Explain a value',
   description:

@@ -2,11 +2,11 @@ import { z } from 'zod'
 import { describeSettings } from '../../../authoring/description/settings-text.ts'
 import { clusterNow } from '../../../base/cluster-clock.ts'
 import type { Flag } from '../../../evaluation/model/model.ts'
-import { namespace, readingTool } from '../tool.ts'
+import { defineReadingTool, namespace } from '../tool.ts'
 
 const shownMax = 20
 
-export const findFlags = readingTool({
+export const findFlags = defineReadingTool({
   name: 'find_flags',
   title: 'Find flags',
   description: 'Finds flags by words in key, name, description, owner and tags. Without words, lists all.',
@@ -22,7 +22,7 @@ export const findFlags = readingTool({
       name: flag.name,
       description: flag.description?.slice(0, 200),
       owner: flag.owner,
-      state: stateOf(flag),
+      state: describeStates(flag),
       lastEvaluatedAt: lastUses.get(flag.key) ?? null,
     }))
     if (shown.length === 0)
@@ -41,7 +41,7 @@ interface Usage {
   readonly lastEvaluatedAt: string | null
 }
 
-function stateOf(flag: Flag): Record<string, string> {
+function describeStates(flag: Flag): Record<string, string> {
   const environments = ['default', ...Object.keys(flag.environments ?? {})]
   return Object.fromEntries(environments.map((name) => [name, describeSettings(flag, name, clusterNow())]))
 }

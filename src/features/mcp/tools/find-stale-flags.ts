@@ -2,7 +2,7 @@ import { z } from 'zod'
 import { nodeTime } from '../../../base/node-time.ts'
 import type { Flag } from '../../../evaluation/model/model.ts'
 import type { AgentApi } from '../api.ts'
-import { namespace, readingTool } from '../tool.ts'
+import { defineReadingTool, namespace } from '../tool.ts'
 
 /** A flag in `GET /reports/stale`. */
 interface StaleFlag {
@@ -18,7 +18,7 @@ interface StaleFlag {
 const shownMax = 20
 const dayMs = 86_400_000
 
-export const findStaleFlags = readingTool({
+export const findStaleFlags = defineReadingTool({
   name: 'find_stale_flags',
   title: 'Find flags to remove',
   description:
@@ -29,7 +29,7 @@ export const findStaleFlags = readingTool({
     const report = await api.request({ method: 'GET', path: '/reports/stale', query: { namespace } })
     const stale = report.flags as readonly StaleFlag[]
     const shown = stale.slice(0, shownMax)
-    const definitions = await definitionsOf(shown, api)
+    const definitions = await fetchDefinitions(shown, api)
     const since = new Date(nodeTime.wallMs() - Number(report.days) * dayMs).toISOString()
     const none = `No flag was unused, or had the same value for all users, for ${report.days} days. Evaluations have been counted since countedSince.`
     return {
@@ -38,23 +38,23 @@ export const findStaleFlags = readingTool({
       advice: stale.length === 0 ? none : undefined,
       flags: shown.map((flag) => {
         const { variation, ...rest } = flag
-        const value = variation === undefined ? undefined : definitions.get(nameOf(flag))?.variations[variation]
+        const value = variation === undefined ? undefined : definitions.get(toFlagId(flag))?.variations[variation]
         return {
           ...rest,
           ...(value !== undefined && { value, sameForAllSince: since }),
           searchFor: spellings(flag.key),
-          inCode: adviceFor(flag, value),
+          inCode: suggestCleanup(flag, value),
         }
       }),
     }
   },
 })
 
-function nameOf({ namespace, key }: Pick<Flag, 'namespace' | 'key'>): string {
+function toFlagId({ namespace, key }: Pick<Flag, 'namespace' | 'key'>): string {
   return `${namespace}|${key}`
 }
 
-async function definitionsOf(stale: readonly StaleFlag[], api: AgentApi): Promise<ReadonlyMap<string, Flag>> {
+async function fetchDefinitions(stale: readonly StaleFlag[], api: AgentApi): Promise<ReadonlyMap<string, Flag>> {
   const byNamespace = Object.groupBy(stale, ({ namespace }) => namespace)
   const pages = await Promise.all(
     Object.entries(byNamespace).map(([namespace, flags = []]) => {
@@ -62,7 +62,7 @@ async function definitionsOf(stale: readonly StaleFlag[], api: AgentApi): Promis
       return api.request({ method: 'GET', path: '/flags', query })
     }),
   )
-  return new Map(pages.flatMap(({ flags }) => (flags as Flag[]).map((flag) => [nameOf(flag), flag])))
+  return new Map(pages.flatMap(({ flags }) => (flags as Flag[]).map((flag) => [toFlagId(flag), flag])))
 }
 
 /** Returns a key as written in code: `new-checkout`, `newCheckout` and `NEW_CHECKOUT`. */
@@ -72,7 +72,7 @@ function spellings(key: string): string[] {
   return [...new Set([key, camel, words.join('_').toUpperCase()])]
 }
 
-function adviceFor({ reasons, lastEvaluatedAt, uncounted }: StaleFlag, value: unknown): string {
+function suggestCleanup({ reasons, lastEvaluatedAt, uncounted }: StaleFlag, value: unknown): string {
   if (uncounted)
     return 'Some SDKs do not report what they read, so the counts are incomplete. Ask the owner before you remove any code.'
   if (value !== undefined)

@@ -1,8 +1,8 @@
 import { z } from 'zod'
 import { flagPath } from '../api.ts'
-import { environment, key, namespace, readingTool } from '../tool.ts'
+import { defineReadingTool, environment, key, namespace } from '../tool.ts'
 
-export const getFlag = readingTool({
+export const getFlag = defineReadingTool({
   name: 'get_flag',
   title: 'Read a flag',
   description: 'Returns the definition of a flag: variations, rules, percentages and environments.',

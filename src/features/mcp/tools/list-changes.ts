@@ -1,7 +1,7 @@
 import { z } from 'zod'
 import { describeChanges, formatChange } from '../../../authoring/description/describe-changes.ts'
 import type { LogEntry } from '../../../catalog/audit-log/log-entry.ts'
-import { key, namespace, readingTool } from '../tool.ts'
+import { defineReadingTool, key, namespace } from '../tool.ts'
 
 /** An entry of `GET /audit`, with the definition before the change. */
 interface Entry extends Omit<LogEntry, 'before' | 'after'> {
@@ -10,7 +10,7 @@ interface Entry extends Omit<LogEntry, 'before' | 'after'> {
   readonly usersLeftOut?: number
 }
 
-export const listChanges = readingTool({
+export const listChanges = defineReadingTool({
   name: 'list_changes',
   title: 'List changes',
   description: 'Returns who changed what and why, newest first.',

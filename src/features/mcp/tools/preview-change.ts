@@ -2,7 +2,7 @@ import { z } from 'zod'
 import { toFlagPatch } from '../../../evaluation/model/effective-settings.ts'
 import { findEnvironment } from '../api.ts'
 import { requestWithImpact } from '../request-with-impact.ts'
-import { environment, key, namespace, patch, readingTool } from '../tool.ts'
+import { defineReadingTool, environment, key, namespace, patch } from '../tool.ts'
 
 interface Preview {
   readonly context: object
@@ -11,7 +11,7 @@ interface Preview {
   readonly changes: boolean
 }
 
-export const previewChange = readingTool({
+export const previewChange = defineReadingTool({
   name: 'preview_change',
   title: 'Preview a change',
   description:

@@ -3,12 +3,12 @@ import { defaultEnvironment } from '../../../evaluation/model/effective-settings
 import { type AgentApi, type AgentRequest, ApiRejection, segmentPath } from '../api.ts'
 import { commandText } from '../command-text.ts'
 import type { PlannedWrite } from '../confirmation.ts'
-import { namespace, readingTool, reason, writingTool } from '../tool.ts'
+import { defineReadingTool, defineWritingTool, namespace, reason } from '../tool.ts'
 
 const key = z.string().describe('Segment key')
 const users = z.array(z.string()).optional()
 
-export const getSegment = readingTool({
+export const getSegment = defineReadingTool({
   name: 'get_segment',
   title: 'Read a segment',
   description: "Returns the shared segment, or an environment's override.",
@@ -17,7 +17,7 @@ export const getSegment = readingTool({
   read: ({ key, ...query }, api) => api.request({ method: 'GET', path: segmentPath(key), query }),
 })
 
-export const changeSegment = writingTool({
+export const changeSegment = defineWritingTool({
   name: 'change_segment',
   title: 'Change a segment',
   description:

@@ -7,13 +7,13 @@ import {
   toFallthroughPatch,
 } from '../../../evaluation/model/values/percentage.ts'
 import { ApiRejection, flagPath } from '../api.ts'
-import { environment, key, namespace, reason, version, writingTool } from '../tool.ts'
-import { plannedChange } from './change-flag.ts'
+import { defineWritingTool, environment, key, namespace, reason, version } from '../tool.ts'
+import { planChange } from './change-flag.ts'
 
 // A constant, because the linter rejects object literals with a property `then`.
 const action = 'then'
 
-export const startRollout = writingTool({
+export const startRollout = defineWritingTool({
   name: 'start_rollout',
   title: 'Roll out a flag',
   description:
@@ -43,6 +43,6 @@ export const startRollout = writingTool({
     const patch = { ...(!enabled && { enabled: true }), fallthrough }
     const stop = guardEvent === undefined ? '' : `, until "${guardEvent}" becomes more frequent,`
     const effect = `Serve the variation ${main} of ${key} to ${percentage}% of users${stop}`
-    return plannedChange({ key, effect, patch, version: version ?? flag.version, query })
+    return planChange({ key, effect, patch, version: version ?? flag.version, query })
   },
 })

@@ -42,7 +42,7 @@ function parseTolerance(text: string): number {
   return toBasisPoints(percentage) / 10_000
 }
 
-export function guardOf(event: string, { worseBy, better, then: action = 'off' }: GuardOptions): GuardRequest {
+export function toGuardRequest(event: string, { worseBy, better, then: action = 'off' }: GuardOptions): GuardRequest {
   // biome-ignore lint/suspicious/noThenProperty: `then` is the name in the API.
   return { event, ...(better && { better }), ...(worseBy && { worseBy: { relative: worseBy } }), then: action }
 }
@@ -51,7 +51,7 @@ export function guardOf(event: string, { worseBy, better, then: action = 'off' }
  * Returns the environment of a change. Throws CommandError if there are several and the command names none of them,
  * because a guard in `default` or in a misspelled environment leaves production unguarded.
  */
-export async function chosenEnvironment(session: Session): Promise<string> {
+export async function chooseGuardEnvironment(session: Session): Promise<string> {
   const { environment } = session
   const names = await readEnvironmentNames(session)
   const [only = defaultEnvironment] = names

@@ -22,11 +22,17 @@ import { UsageError } from '../../../config/option-parser.ts'
 import type { Flag, Guard, Rollout } from '../../../evaluation/model/model.ts'
 import { findDefaultRollout } from '../../../evaluation/model/served.ts'
 import { describeWarnings } from '../../experiments/cli/describe-warnings.ts'
-import { guardState } from '../model/guard-findings.ts'
+import { describeGuardState } from '../model/guard-findings.ts'
 import { describeMetric } from '../model/metric-reading.ts'
 import { guardControl, guardsPatch, withGuards } from '../model/plan-release.ts'
 import type { GuardsResponse } from '../schemas.ts'
-import { chosenEnvironment, type GuardOptions, guardOf, warnOfEvents, withGuardOptions } from './guard-options.ts'
+import {
+  chooseGuardEnvironment,
+  type GuardOptions,
+  toGuardRequest,
+  warnOfEvents,
+  withGuardOptions,
+} from './guard-options.ts'
 import { patchRollout } from './patch-rollout.ts'
 
 interface ChangeOptions extends GuardOptions {
@@ -110,7 +116,7 @@ function describeGuards({ guards, metrics = [], warnings }: GuardsResponse, isOf
   const share = ({ n, x }: { readonly n: number; readonly x: number }) => (isOff ? '-' : `${x} of ${n}`)
   const rows = guards.map((finding) => {
     const { event, variation, against, served, control } = finding
-    const state = isOff ? 'Waits for the flag to be on' : guardState(finding).text
+    const state = isOff ? 'Waits for the flag to be on' : describeGuardState(finding).text
     const guard = describeGuard(finding as unknown as Guard)
     return [event, variation, share(served), `${share(control)} (${against})`, state, guard]
   })
@@ -125,7 +131,7 @@ function describeGuards({ guards, metrics = [], warnings }: GuardsResponse, isOf
 async function findRollout(session: Session, flag: Flag): Promise<Guarded> {
   const { namespace } = session
   const { key } = flag
-  const environment = await chosenEnvironment(session)
+  const environment = await chooseGuardEnvironment(session)
   const rollout = findDefaultRollout(flag, environment)
   if (rollout) return { flag, environment, rollout }
   const release = `flags-mesh release ${key} --guard error${formatScopeOptions({ namespace, environment })}`
@@ -139,7 +145,7 @@ async function addGuard(session: Session, guarded: Guarded, options: ChangeOptio
   const { event, against, reason } = options
   const guards = withGuards(
     rollout.guards,
-    [{ ...guardOf(event, options), against }],
+    [{ ...toGuardRequest(event, options), against }],
     guardControl(flag, environment, rollout),
   )
   const message = `Added a guard to ${flag.key} in ${environment}: ${describeGuard(guards.at(-1) as Guard)}.`

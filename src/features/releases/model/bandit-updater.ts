@@ -5,7 +5,7 @@ import { toFlagPatch } from '../../../evaluation/model/effective-settings.ts'
 import type { Bandit, Weight } from '../../../evaluation/model/model.ts'
 import { findDefaultRollout } from '../../../evaluation/model/served.ts'
 import type { Ruleset } from '../../../evaluation/ruleset/ruleset.ts'
-import type { Compared } from '../../experiments/model/comparisons-in-force.ts'
+import type { ComparedRollout } from '../../experiments/model/comparisons-in-force.ts'
 import type { OutcomeTracker } from '../../experiments/model/outcome-tracker.ts'
 import type { Outcomes } from '../../experiments/model/statistics/difference.ts'
 import { thompsonWeights } from '../../experiments/model/statistics/thompson.ts'
@@ -33,7 +33,7 @@ export class BanditUpdater {
   }
 
   /** Returns the change that this node should make, or undefined. The node with rank 0 is the first. */
-  judge({ flag, environment, id }: Compared, nowMs: number, rank: number): FlagChange | undefined {
+  judge({ flag, environment, id }: ComparedRollout, nowMs: number, rank: number): FlagChange | undefined {
     const rollout = findDefaultRollout(flag, environment)
     if (!rollout?.bandit) return undefined
     const endMs = lastEndMs(rollout.bandit, nowMs)
@@ -45,7 +45,7 @@ export class BanditUpdater {
     if (isDecided || nowMs < endMs + graceMs + staggerMs(rank, staggerStepMs)) return undefined
     this.#settled.set(id, endMs)
     const arms = this.#outcomes.bandit(flag, environment, nowMs)
-    const weights = weightsFor(rollout.bandit, rollout.weights, arms)
+    const weights = computeWeights(rollout.bandit, rollout.weights, arms)
     if (!weights || weights.every(({ weight }, index) => weight === rollout.weights[index]?.weight)) return undefined
     const bandit = { ...rollout.bandit, decidedAt: formatInstant(endMs) }
     const settings = { fallthrough: { rollout: { ...rollout, weights, bandit } } }
@@ -56,7 +56,7 @@ export class BanditUpdater {
       version: flag.version,
       basis: { environment, rollout },
       patch,
-      reason: sentenceOf(rollout.bandit, arms),
+      reason: describeUpdate(rollout.bandit, arms),
     }
   }
 }
@@ -74,7 +74,7 @@ function lastEndMs({ every = '1h' }: Bandit, nowMs: number): number {
  * Returns the new weights in the order of the rollout, so that the first ranges keep their subjects. Undefined before
  * the first subject.
  */
-function weightsFor(
+function computeWeights(
   { floor = 0.05, better = 'up' }: Bandit,
   held: readonly Weight[],
   arms: ReadonlyMap<string, Outcomes>,
@@ -88,7 +88,7 @@ function weightsFor(
   }))
 }
 
-function sentenceOf({ event }: Bandit, arms: ReadonlyMap<string, Outcomes>): string {
+function describeUpdate({ event }: Bandit, arms: ReadonlyMap<string, Outcomes>): string {
   const seen = [...arms].map(([variation, { n, x }]) => `${x} of ${n} with "${variation}"`)
   return `The bandit changed the weights by the rate of "${event}": ${seen.join(', ')}.`
 }

@@ -1,8 +1,8 @@
 import { staggerMs } from '../../../base/stagger-ms.ts'
-import type { Compared } from '../../experiments/model/comparisons-in-force.ts'
+import type { ComparedRollout } from '../../experiments/model/comparisons-in-force.ts'
 import type { GuardReport } from '../../experiments/model/guard-report.ts'
 import type { OutcomeTracker } from '../../experiments/model/outcome-tracker.ts'
-import { type FlagChange, stopFor } from './guard-stop.ts'
+import { type FlagChange, planGuardStop } from './guard-stop.ts'
 
 /**
  * Milliseconds that each node waits for the nodes before it to stop the rollout. The write reaches all nodes within a
@@ -44,7 +44,7 @@ export class GuardChecker {
    * once for a triggered guard that cannot change anything.
    */
   judge(
-    { flag, environment, id }: Compared,
+    { flag, environment, id }: ComparedRollout,
     nowMs: number,
     rank: number,
     onPowerless: (report: GuardReport) => void = () => {},
@@ -58,7 +58,7 @@ export class GuardChecker {
     const allFired = reports.filter(({ fires }) => fires)
     // Turning the flag off also ends its schedule, and is possible without one.
     const fired = allFired.find((report) => report.then === 'off') ?? allFired[0]
-    const stop = fired && stopFor(flag, environment, fired, nowMs)
+    const stop = fired && planGuardStop(flag, environment, fired, nowMs)
     if (fired && !stop && !this.#powerless.has(id)) {
       this.#powerless.add(id)
       onPowerless(fired)

@@ -22,7 +22,7 @@ export interface GuardFinding {
 }
 
 /** Returns how close a guard is to stopping a rollout, in a few words. `isAlarming` marks a probable regression. */
-export function guardState(finding: GuardFinding): { readonly text: string; readonly isAlarming: boolean } {
+export function describeGuardState(finding: GuardFinding): { readonly text: string; readonly isAlarming: boolean } {
   const { event, served, control, evidence, needed, enough, fires } = finding
   if (fires) return { text: 'Triggered', isAlarming: true }
   // Each user multiplies the evidence, so its logarithm grows linearly.

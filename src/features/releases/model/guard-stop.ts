@@ -24,12 +24,24 @@ export interface FlagChange {
 }
 
 /** Returns the change for a triggered guard, or undefined if it is already applied. */
-export function stopFor(flag: Flag, environment: string, report: GuardReport, nowMs: number): FlagChange | undefined {
+export function planGuardStop(
+  flag: Flag,
+  environment: string,
+  report: GuardReport,
+  nowMs: number,
+): FlagChange | undefined {
   const settings = report.then === 'off' ? { enabled: false } : pausedAt(flag, environment, nowMs)
   if (!settings) return undefined
   const patch = toFlagPatch(environment, settings)
   const { namespace, key, version } = flag
-  return { namespace, key, version, patch, reason: sentenceOf(report), stop: { action: report.then, environment } }
+  return {
+    namespace,
+    key,
+    version,
+    patch,
+    reason: describeGuardStop(report),
+    stop: { action: report.then, environment },
+  }
 }
 
 /** Returns the rollout with its current weights and without its steps, or undefined if none remain. */
@@ -39,7 +51,7 @@ function pausedAt(flag: Flag, environment: string, nowMs: number): object | unde
   return createPausePatch(rollout, computeCurrentWeights(rollout, nowMs))
 }
 
-function sentenceOf(report: GuardReport): string {
+function describeGuardStop(report: GuardReport): string {
   const done = report.then === 'off' ? 'turned the flag off' : 'paused the schedule'
   return `A guard ${done}: ${describeRates(report)}.`
 }

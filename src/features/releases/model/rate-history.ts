@@ -4,9 +4,9 @@ import { BoundedCache } from '../../../base/cache/bounded-cache.ts'
 import { formatInstant } from '../../../evaluation/compile/time/instant.ts'
 import type { Flag } from '../../../evaluation/model/model.ts'
 import { findDefaultRollout } from '../../../evaluation/model/served.ts'
-import { guardsIn } from '../../experiments/model/comparison.ts'
+import { listActiveGuards } from '../../experiments/model/comparison.ts'
 import type { ComparisonSample } from '../../experiments/model/comparison-sample.ts'
-import type { Compared } from '../../experiments/model/comparisons-in-force.ts'
+import type { ComparedRollout } from '../../experiments/model/comparisons-in-force.ts'
 import type { OutcomeTracker } from '../../experiments/model/outcome-tracker.ts'
 import type { SubjectKey } from '../../experiments/model/subject-hash.ts'
 import type { GuardFinding } from './guard-findings.ts'
@@ -28,7 +28,7 @@ export interface RateCurve {
 /** The event rates of releases over time. Samples are deleted when a guard ends, so this keeps their last curves. */
 export class RateHistory {
   readonly #tracker: Pick<OutcomeTracker, 'guardSample'>
-  #watched = new Map<string, Compared & { readonly sample: ComparisonSample | undefined }>()
+  #watched = new Map<string, ComparedRollout & { readonly sample: ComparisonSample | undefined }>()
   readonly #ended = new BoundedCache<string, readonly RateCurve[]>(endedMax)
 
   constructor(tracker: Pick<OutcomeTracker, 'guardSample'>) {
@@ -36,7 +36,7 @@ export class RateHistory {
   }
 
   /** Takes the active guards at each check. */
-  watch(guarded: readonly Compared[], nowMs: number): void {
+  watch(guarded: readonly ComparedRollout[], nowMs: number): void {
     const watched = new Map(
       guarded.map((one) => [one.id, { ...one, sample: this.#tracker.guardSample(one.flag, one.environment, nowMs) }]),
     )
@@ -78,7 +78,7 @@ function drawCurves(flag: Flag, environment: string, sample: ComparisonSample): 
   /** Counts the distinct subjects of a set up to each point. */
   function accumulate(set: number, variation: string): readonly number[] {
     const { observations = [], scale = 1 } = sets[set] ?? {}
-    const own = observations.filter((one) => variations[sample.variationOf(one)] === variation).reverse()
+    const own = observations.filter((one) => variations[sample.findVariation(one)] === variation).reverse()
     const subjects = new Set<SubjectKey | undefined>()
     return seconds.map((until) => {
       while ((own.at(-1)?.at ?? Number.POSITIVE_INFINITY) <= until) subjects.add(own.pop()?.key)
@@ -86,7 +86,7 @@ function drawCurves(flag: Flag, environment: string, sample: ComparisonSample): 
     })
   }
 
-  return guardsIn(flag, environment).map(({ event, against }) => {
+  return listActiveGuards(flag, environment).map(({ event, against }) => {
     const countGroup = (variation: string) => {
       const affected = accumulate(1 + events.findIndex(({ name }) => name === event), variation)
       const users = accumulate(0, variation)

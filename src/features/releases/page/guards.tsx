@@ -26,7 +26,7 @@ import type { GuardsResponse } from '../schemas.ts'
 import { GuardFields, usualGuard } from './guard-fields.tsx'
 import { MetricCharts } from './metric-chart.tsx'
 import { guardTexts as t } from './texts.ts'
-import { badgeOf } from './use-guards.ts'
+import { createGuardBadge } from './use-guards.ts'
 
 /** Opens the dialog for a new guard. Shown if the flag has a percentage in the selected environment. */
 export function AddGuard({ flag }: FlagProps) {
@@ -101,7 +101,7 @@ function Guards({ flag, canAdd }: FlagProps & { readonly canAdd?: boolean }) {
   if (!rollout || (guards.length === 0 && !showsMetrics && !hasPermission('write')))
     return <NotLoaded what="guards" problem={problem} />
   const isOn = resolveDefaultResult(flag, name, now.value).enabled
-  const findingsOf = ({ event, against }: Guard) =>
+  const listFindings = ({ event, against }: Guard) =>
     body?.guards.filter((one) => one.event === event && one.against === against) ?? []
   const remove = (guard: Guard) =>
     void save(
@@ -127,7 +127,7 @@ function Guards({ flag, canAdd }: FlagProps & { readonly canAdd?: boolean }) {
           <span>{capitalize(describeGuard(guard))}</span>
           {hasPermission('write') && <RemoveButton label={t.remove(guard.event)} onClick={() => remove(guard)} />}
           {isOn ? (
-            findingsOf(guard).map((finding) => <Finding finding={finding} warnings={body?.warnings ?? []} />)
+            listFindings(guard).map((finding) => <Finding finding={finding} warnings={body?.warnings ?? []} />)
           ) : (
             <p class="quiet">{t.waits}</p>
           )}
@@ -146,7 +146,7 @@ function Guards({ flag, canAdd }: FlagProps & { readonly canAdd?: boolean }) {
 }
 
 function Finding({ finding, warnings }: { readonly finding: GuardFinding; readonly warnings: readonly string[] }) {
-  const { text, tone } = badgeOf(finding, warnings, finding.variation)
+  const { text, tone } = createGuardBadge(finding, warnings, finding.variation)
   return (
     <p class="guardcell">
       <span class={`badge ${tone}`}>{text}</span>{' '}

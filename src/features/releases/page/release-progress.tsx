@@ -53,7 +53,7 @@ function Progress({ flag, rollout, release }: FlagProps & ReleaseProps) {
   const isOverdue = waiting !== undefined && waiting.lacks.length > 0 && Date.parse(waiting.until) <= now.value
   const shown = isOverdue ? 'waiting' : state
   const [running] = listRunningRollouts([flag], name, now.value)
-  const shareOf = (weights: readonly Weight[]) => percent(toBasisPoints(sumPercentage(weights, release.variation)))
+  const formatShare = (weights: readonly Weight[]) => percent(toBasisPoints(sumPercentage(weights, release.variation)))
   const silent =
     release.minEvents && waiting ? guards.find(({ served, control }) => served.x + control.x === 0) : undefined
   return (
@@ -75,11 +75,13 @@ function Progress({ flag, rollout, release }: FlagProps & ReleaseProps) {
       </div>
       <Timeline rollout={rollout} release={release} tone={tones[shown]} />
       <p>
-        {t.summaries[waiting ? 'running' : state](shareOf(resolveWeights({ rollout }, now.value)))}{' '}
-        {running?.next?.at && !waiting && t.scheduled(shareOf(running.next.weights), formatExactTime(running.next.at))}
+        {t.summaries[waiting ? 'running' : state](formatShare(resolveWeights({ rollout }, now.value)))}{' '}
+        {running?.next?.at &&
+          !waiting &&
+          t.scheduled(formatShare(running.next.weights), formatExactTime(running.next.at))}
         {running?.next &&
           waiting &&
-          texts.rollouts.waiting(shareOf(running.next.weights), waitingText(waiting, now.value, formatExactTime))}
+          texts.rollouts.waiting(formatShare(running.next.weights), waitingText(waiting, now.value, formatExactTime))}
       </p>
       {silent && <p class="note">{releaseTexts.testEvent(silent.event)}</p>}
       <NotLoaded what="guards" problem={problem} />

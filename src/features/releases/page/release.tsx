@@ -35,7 +35,7 @@ import {
   type ReleasePlan,
   type ReleaseRequest,
 } from '../model/plan-release.ts'
-import { formerPace, paceEntries } from '../model/release-pace.ts'
+import { findPreviousPace, paceEntries } from '../model/release-pace.ts'
 import { planLines } from '../model/release-text.ts'
 import { GuardFields, usualGuard } from './guard-fields.tsx'
 import { MetricFields, useMetricPreviews } from './metric-fields.tsx'
@@ -96,7 +96,7 @@ function ReleaseDialog({ flag, environment, onClose }: ReleaseProps & { readonly
     variation,
     currentPercentage(flag, environment, variation, now.value),
   )
-  const isResuming = findDefaultRollout(flag, environment) && formerPace(entries ?? [], environment, variation)
+  const isResuming = findDefaultRollout(flag, environment) && findPreviousPace(entries ?? [], environment, variation)
   const guard = chosenGuard ?? (isResuming ? { ...usualGuard, event: '' } : usualGuard)
   const steps = typedSteps ?? pace.steps.join(', ')
   const everyMs = chosenEveryMs ?? pace.everyMs
@@ -110,7 +110,7 @@ function ReleaseDialog({ flag, environment, onClose }: ReleaseProps & { readonly
   const guards = event === '' ? [] : [{ ...guard, event, against: undefined }]
   const minEvents = guards.length > 0 && minUsers > 0 ? (pace.minEvents ?? 1) : 0
   const planNow = () =>
-    planOf(flag, steps, { environment, variation, guards, everyMs, minUsers, minEvents, stopIf, split })
+    tryPlanRelease(flag, steps, { environment, variation, guards, everyMs, minUsers, minEvents, stopIf, split })
   const plan = planNow()
   const isValid = typeof plan !== 'string'
   const affected = isValid ? findAffectedEnvironments(flag, plan.flag, environments.value) : [environment]
@@ -195,7 +195,7 @@ function ReleaseDialog({ flag, environment, onClose }: ReleaseProps & { readonly
 }
 
 /** Returns the plan, or the reason why there is none. */
-function planOf(flag: Flag, typedSteps: string, request: Omit<ReleaseRequest, 'steps'>): ReleasePlan | string {
+function tryPlanRelease(flag: Flag, typedSteps: string, request: Omit<ReleaseRequest, 'steps'>): ReleasePlan | string {
   const steps = (typedSteps.match(/[^\s,;%]+/g) ?? []).map(parsePercentage)
   if (!steps.every((step) => step !== undefined)) return t.noSteps
   try {

@@ -58,7 +58,7 @@ function NewGrant({ onClose }: { readonly onClose: () => void }) {
 const jobIssuer = 'https://token.actions.githubusercontent.com'
 
 /** Names the people or jobs with the access: `Group platform`. */
-function nameOf({ claim, value, issuer }: Pick<Grant, 'claim' | 'value' | 'issuer'>): string {
+function describeGrantee({ claim, value, issuer }: Pick<Grant, 'claim' | 'value' | 'issuer'>): string {
   if (issuer !== undefined) return `${t.kinds.job} ${claim}=${value}`
   if (claim === 'groups') return t.group(value)
   return claim === 'email' ? t.email(value) : `${claim}=${value}`
@@ -76,7 +76,7 @@ export function PeopleScreen() {
       Table={AccessAndPeople}
       New={NewGrant}
       removal={({ own, ...grant }) => ({
-        heading: t.removeHeading(nameOf(grant)),
+        heading: t.removeHeading(describeGrantee(grant)),
         text: own ? t.removeOwnText : t.removeText,
         action: own ? t.removeOwn : t.remove,
         done: t.removed,
@@ -99,14 +99,14 @@ function AccessAndPeople({ items, onRemove }: GrantTableProps) {
         columns={{
           [t.who]: (grant) => (
             <>
-              {nameOf(grant)} {grant.issuer && <span class="quiet">{grant.issuer}</span>}
+              {describeGrantee(grant)} {grant.issuer && <span class="quiet">{grant.issuer}</span>}
             </>
           ),
           [texts.apiKeys.role]: formatRole,
           [texts.apiKeys.sees]: formatScope,
           [texts.apiKeys.made]: ({ createdAt, createdBy }) => <Ago at={createdAt} by={createdBy} />,
         }}
-        action={{ label: t.remove, name: nameOf, onClick: onRemove }}
+        action={{ label: t.remove, name: describeGrantee, onClick: onRemove }}
       />
       <People grants={items} />
     </div>
@@ -128,9 +128,9 @@ function People({ grants }: { readonly grants: readonly Grant[] }) {
     }
     again()
   }
-  const sourceOf = ({ grant }: Person) => {
+  const describeSource = ({ grant }: Person) => {
     const source = grants.find(({ id }) => id === grant)
-    return source && t.through(nameOf(source))
+    return source && t.through(describeGrantee(source))
   }
   return (
     <>
@@ -143,7 +143,7 @@ function People({ grants }: { readonly grants: readonly Grant[] }) {
           columns={{
             [texts.apiKeys.name]: ({ name }) => <bdi>{name}</bdi>,
             [texts.apiKeys.role]: ({ role }) => role ?? t.noAccess,
-            [t.source]: sourceOf,
+            [t.source]: describeSource,
             [t.lastSeen]: ({ lastUsedAt }) => <Ago at={lastUsedAt} />,
           }}
           action={{ label: t.end, name: ({ name }) => name, onClick: setEnding }}

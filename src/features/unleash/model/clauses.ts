@@ -42,11 +42,11 @@ export class Clauses {
   /** Returns the disjunctive normal form of the condition, or of its negation. Throws Inexpressible. */
   of(condition: Condition, holds: boolean): readonly Clause[] {
     const clauses = (inner: Condition) => this.of(inner, holds)
-    if ('all' in condition) return holds ? product(condition.all.map(clauses)) : union(condition.all, clauses)
-    if ('any' in condition) return holds ? union(condition.any, clauses) : product(condition.any.map(clauses))
+    if ('all' in condition) return holds ? combineClauses(condition.all.map(clauses)) : union(condition.all, clauses)
+    if ('any' in condition) return holds ? union(condition.any, clauses) : combineClauses(condition.any.map(clauses))
     if ('not' in condition) return this.of(condition.not, !holds)
     if ('segment' in condition) return this.#ofSegment(condition.segment, holds)
-    if ('bucket' in condition) return [{ constraints: [], bucket: shareOf(condition.bucket, holds) }]
+    if ('bucket' in condition) return [{ constraints: [], bucket: exportShare(condition.bucket, holds) }]
     if ('during' in condition) throw new Inexpressible('it has weekly hours')
     if (!('attribute' in condition))
       throw new Inexpressible(`it has a condition of the kind "${Object.keys(condition)[0]}"`)
@@ -80,14 +80,14 @@ export class Clauses {
 
 function union(conditions: readonly Condition[], clauses: (one: Condition) => readonly Clause[]): readonly Clause[] {
   const all = conditions.flatMap((one) => clauses(one))
-  if (all.length > clausesMax) throw tooMany('strategies', clausesMax)
+  if (all.length > clausesMax) throw createTooManyError('strategies', clausesMax)
   return all
 }
 
 /** Returns every combination of one clause per part. */
-export function product(parts: readonly (readonly Clause[])[]): readonly Clause[] {
+export function combineClauses(parts: readonly (readonly Clause[])[]): readonly Clause[] {
   return parts.reduce((sofar, part) => {
-    if (sofar.length * part.length > clausesMax) throw tooMany('strategies', clausesMax)
+    if (sofar.length * part.length > clausesMax) throw createTooManyError('strategies', clausesMax)
     return sofar.flatMap((one) => part.map((other) => both(one, other)))
   }, allContexts)
 }
@@ -96,15 +96,15 @@ function both(one: Clause, other: Clause): Clause {
   if (one.bucket && other.bucket) throw new Inexpressible('it has several percentages in one condition')
   const bucket = one.bucket ?? other.bucket
   const constraints = [...one.constraints, ...other.constraints]
-  if (constraints.length > constraintsMax) throw tooMany('constraints', constraintsMax)
+  if (constraints.length > constraintsMax) throw createTooManyError('constraints', constraintsMax)
   return { constraints, ...(bucket && { bucket }) }
 }
 
-export function tooMany(what: string, max: number): Inexpressible {
+export function createTooManyError(what: string, max: number): Inexpressible {
   return new Inexpressible(`it would need more than ${max} ${what}`)
 }
 
-function shareOf(bucket: BucketCondition, holds: boolean): BucketCondition {
+function exportShare(bucket: BucketCondition, holds: boolean): BucketCondition {
   if (bucket.algorithm !== 'unleash')
     throw new Inexpressible(
       `its percentage uses the algorithm "${bucket.algorithm ?? 'flags'}", and Unleash has only "unleash"`,

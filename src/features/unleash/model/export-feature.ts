@@ -16,8 +16,8 @@ import { weightWithoutSubject } from '../../../evaluation/model/without-subject.
 import type { ExportSource } from '../../../formats/export-source.ts'
 import { Inexpressible } from '../../../formats/inexpressible.ts'
 import { type Case, overrideCases } from '../../../formats/override-cases.ts'
-import { type Clause, Clauses, product, tooMany } from './clauses.ts'
-import { type FeatureNotes, notesOf } from './feature-tags.ts'
+import { type Clause, Clauses, combineClauses, createTooManyError } from './clauses.ts'
+import { type FeatureNotes, tagsToNotes } from './feature-tags.ts'
 import type { SharedLists } from './shared-lists.ts'
 import type { UnleashDependency, UnleashStrategy, UnleashVariant } from './unleash-document.ts'
 import { resultOfVariation, type VariantResult } from './variant-result.ts'
@@ -61,17 +61,19 @@ export function exportFeature(
     const isTrueWhileOff = !isOn && variation !== undefined && flag.variations[variation] === true
     const targeting: Targeting = isTrueWhileOff ? { fallthrough: { variation } } : settings.targeting
     const enabled = isOn || isTrueWhileOff
-    const strategies = enabled ? strategiesOf(flag, targeting, source, lists) : []
+    const strategies = enabled ? exportStrategies(flag, targeting, source, lists) : []
     const { prerequisites = [] } = targeting
     return {
       name: flag.key,
-      ...notesOf(flag.tags, scope.namespace),
+      ...tagsToNotes(flag.tags, scope.namespace),
       ...(flag.description !== undefined && { description: flag.description }),
       // An empty list of strategies would enable the feature for all users.
       enabled: enabled && strategies.length > 0,
       strategies,
       variants: [],
-      ...(prerequisites.length > 0 && { dependencies: prerequisites.map((one) => dependencyOf(one, scope, source)) }),
+      ...(prerequisites.length > 0 && {
+        dependencies: prerequisites.map((one) => exportDependency(one, scope, source)),
+      }),
     }
   } catch (error) {
     if (error instanceof Inexpressible) return error.message
@@ -84,20 +86,20 @@ const constraintsMax = 10_000
 
 type Results = (variation: string | undefined) => VariantResult
 
-function resultsOf({ variations }: FlagDefinition): Results {
+function mapResults({ variations }: FlagDefinition): Results {
   return (name) =>
     name === undefined || !Object.hasOwn(variations, name)
       ? { enabled: false }
       : resultOfVariation(name, variations[name])
 }
 
-function strategiesOf(
+function exportStrategies(
   flag: FlagDefinition,
   { overrides = {}, rules = [], fallthrough, offVariation, prerequisites }: Targeting,
   source: ExportSource,
   lists?: SharedLists,
 ) {
-  const results = resultsOf(flag)
+  const results = mapResults(flag)
   if (prerequisites?.length && results(offVariation).enabled)
     throw new Inexpressible('it serves a variation other than off if its prerequisites are not satisfied')
   const cases: Case[] = [
@@ -118,12 +120,12 @@ function strategiesOf(
       excluded.push(condition)
       continue
     }
-    const clauses = product([condition, ...excluded].map((one, i) => asClauses.of(one, i === 0)))
+    const clauses = combineClauses([condition, ...excluded].map((one, i) => asClauses.of(one, i === 0)))
     for (const clause of clauses) {
       for (const strategy of buildStrategies(clause.bucket, served, results, flag.key)) {
         strategies.push({ constraints: [...clause.constraints], ...strategy, ...lists?.replace(clause.constraints) })
         constraints += clause.constraints.length
-        if (constraints > constraintsMax) throw tooMany('constraints', constraintsMax)
+        if (constraints > constraintsMax) throw createTooManyError('constraints', constraintsMax)
       }
     }
     // Unleash would try the next strategy for users outside the percentage.
@@ -160,7 +162,7 @@ function buildStrategies(bucket: Clause['bucket'], serve: Serve, results: Result
   const salt = rollout.salt ?? key
   if (rollout.algorithm === 'unleashVariants') {
     if (bucket && bucket.salt !== salt) throw new Inexpressible('its percentages have different salts')
-    return [drawnBy(salt, bucket, variantsOf(rollout, results))]
+    return [drawnBy(salt, bucket, exportVariants(rollout, results))]
   }
   if (bucket) throw new Inexpressible('it has a percentage within a percentage')
   return stackPercentages(rollout, salt, results)
@@ -179,7 +181,7 @@ function drawnBy(
     const stickiness = variants[0]?.stickiness ?? 'default'
     return { name: 'default', parameters: { groupId, stickiness }, variants }
   }
-  const parameters = { groupId, rollout: String(share.below / 100), stickiness: stickinessOf(share.bucketBy) }
+  const parameters = { groupId, rollout: String(share.below / 100), stickiness: exportStickiness(share.bucketBy) }
   return { name: 'flexibleRollout', parameters, variants }
 }
 
@@ -202,7 +204,7 @@ function stackPercentages(
   if (buckets !== 100) throw new Inexpressible(`its percentages have ${buckets} buckets, and Unleash has 100`)
   // Contexts without a subject get the last variation, even if its weight is 0.
   const last = weights.at(-1)
-  const canLackSubject = !['default', 'random'].includes(stickinessOf(bucketBy))
+  const canLackSubject = !['default', 'random'].includes(exportStickiness(bucketBy))
   const ranges = weights.filter((one) => one.weight > 0 || (one === last && canLackSubject))
   const end = ranges.findLastIndex(({ variation }) => results(variation).enabled) + 1
   let below = 0
@@ -215,7 +217,7 @@ function stackPercentages(
 }
 
 /** Restores the parts of `buckets` from which `partsToWeights` calculated the weights. */
-function variantsOf({ weights, buckets = 1_000, bucketBy }: Rollout, results: Results): UnleashVariant[] {
+function exportVariants({ weights, buckets = 1_000, bucketBy }: Rollout, results: Results): UnleashVariant[] {
   const partAt = (bucket: number) => Math.ceil((bucket * buckets) / bucketsCount)
   let start = 0
   return weights.flatMap(({ variation, weight }) => {
@@ -226,12 +228,12 @@ function variantsOf({ weights, buckets = 1_000, bucketBy }: Rollout, results: Re
     }
     const parts = partAt(start + weight) - partAt(start)
     start += weight
-    return { payload: undefined, ...result.variant, weight: parts, stickiness: stickinessOf(bucketBy) }
+    return { payload: undefined, ...result.variant, weight: parts, stickiness: exportStickiness(bucketBy) }
   })
 }
 
 /** Lists of attributes belong to the algorithm of Flags, which Unleash does not have. */
-function stickinessOf(attributes: Rollout['bucketBy']): string {
+function exportStickiness(attributes: Rollout['bucketBy']): string {
   const [bucketBy] = [attributes].flat()
   return bucketBy === 'targetingKey' ? 'userId' : (bucketBy ?? 'default')
 }
@@ -240,13 +242,17 @@ function stickinessOf(attributes: Rollout['bucketBy']): string {
  * Unleash checks whether the parent is on, or which variant it returns. A parent with parents never satisfies a
  * dependency.
  */
-function dependencyOf({ flag, variations }: Prerequisite, scope: ExportScope, source: ExportSource): UnleashDependency {
+function exportDependency(
+  { flag, variations }: Prerequisite,
+  scope: ExportScope,
+  source: ExportSource,
+): UnleashDependency {
   const parent = source.flag(flag)
   if (!parent) throw new Inexpressible(`there is no flag "${flag}", which it depends on`)
   const { targeting } = getEffectiveSettings(parent, scope.environment)
   const { prerequisites, offVariation, fallthrough } = targeting
   if (prerequisites?.length) throw new Inexpressible(`it depends on "${flag}", which depends on others`)
-  const results = resultsOf(parent)
+  const results = mapResults(parent)
   if (results(offVariation).enabled)
     throw new Inexpressible(`it depends on "${flag}", which serves a variation other than off while it is disabled`)
   const wanted = new Set(variations)
@@ -264,7 +270,7 @@ function dependencyOf({ flag, variations }: Prerequisite, scope: ExportScope, so
     // A parent without a value, or with an error, is off in Unleash and satisfies no prerequisite here.
     if (offVariation === undefined || fallthrough === undefined)
       throw new Inexpressible(`it depends on "${flag}", which has no value for some contexts`)
-    strategiesOf(parent, targeting, source)
+    exportStrategies(parent, targeting, source)
     return { feature: flag, enabled: false }
   }
   if (enabled.every(isWanted) && names.filter(isWanted).every((name) => results(name).enabled))

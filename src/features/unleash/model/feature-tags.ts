@@ -9,7 +9,7 @@ export interface FeatureNotes {
 
 type Notes = { readonly [name in keyof FeatureNotes]?: FeatureNotes[name] | null | undefined }
 
-export function tagsOf({ project, type, stale, impressionData }: Notes): string[] {
+export function notesToTags({ project, type, stale, impressionData }: Notes): string[] {
   return [
     ...(project ? [`project:${project}`] : []),
     ...(type ? [`type:${type}`] : []),
@@ -19,7 +19,7 @@ export function tagsOf({ project, type, stale, impressionData }: Notes): string[
 }
 
 /** `project` applies to features without a project tag. */
-export function notesOf(tags: readonly string[] = [], project = 'default'): FeatureNotes {
+export function tagsToNotes(tags: readonly string[] = [], project = 'default'): FeatureNotes {
   const named = (name: string) => tags.find((tag) => tag.startsWith(`${name}:`))?.slice(name.length + 1)
   return {
     type: named('type') ?? 'release',

@@ -37,9 +37,9 @@ export class SharedLists {
   note(key: string, holds: boolean, constraints: readonly UnleashConstraint[]): void {
     const own = new Set(constraints.filter((constraint) => !this.#lists.has(constraint) && isLong(constraint.values)))
     for (const [index, constraint] of [...own].slice(0, listsPerSegment).entries()) {
-      const number = numbersOf(this.#segmentKeys()).get(key) ?? 0
+      const number = assignNumbers(this.#segmentKeys()).get(key) ?? 0
       const id = (2 * number + (holds ? 0 : 1)) * listsPerSegment + index
-      this.#lists.set(constraint, { id, text: textOf(id, key, constraint) })
+      this.#lists.set(constraint, { id, text: serializeSegment(id, key, constraint) })
     }
   }
 
@@ -61,7 +61,7 @@ function isLong(values: UnleashConstraint['values']): boolean {
   return texts.getOrInsertComputed(values, () => (characters() < sharedCharactersMin ? null : new Map())) !== null
 }
 
-function textOf(id: number, name: string, constraint: UnleashConstraint): string {
+function serializeSegment(id: number, name: string, constraint: UnleashConstraint): string {
   const { values, ...comparison } = constraint
   const known = texts.get(values as Values) as Map<string, string>
   const text = () => JSON.stringify({ id, name, constraints: [constraint] })
@@ -69,7 +69,7 @@ function textOf(id: number, name: string, constraint: UnleashConstraint): string
 }
 
 /** Gives each segment a unique number that is the same on all nodes, and rarely changes when other segments do. */
-function numbersOf(keys: readonly string[]): ReadonlyMap<string, number> {
+function assignNumbers(keys: readonly string[]): ReadonlyMap<string, number> {
   return numbersOfKeys.getOrInsertComputed(keys, () => {
     const numbers = new Map<string, number>()
     const taken = new Set([0])

@@ -10,11 +10,11 @@ import { independent } from '../../../formats/independent-settings.ts'
 import { allOf, always } from '../../../formats/join-conditions.ts'
 import { readVendor, type Translated, type TranslatedDocument } from '../../../formats/read-vendor.ts'
 import { replaceComparisons } from '../../../formats/replace-comparisons.ts'
-import { tagsOf } from './feature-tags.ts'
-import { attributeOf, constraintCondition, equals } from './unleash-conditions.ts'
+import { notesToTags } from './feature-tags.ts'
+import { equals, translateAttribute, translateConstraint } from './unleash-conditions.ts'
 import {
   type Located,
-  stateOf,
+  readState,
   type UnleashDependency,
   type UnleashFeature,
   type UnleashSegment,
@@ -24,8 +24,14 @@ import {
   unleashEvents,
   unleashFeatures,
 } from './unleash-document.ts'
-import { type ExportedFeature, featuresOf, segmentsOf, unleashExport } from './unleash-export.ts'
-import { bucketByOf, parametersOf, segmentKey, shareRollout, strategyCondition } from './unleash-strategies.ts'
+import { assembleFeatures, type ExportedFeature, indexSegments, unleashExport } from './unleash-export.ts'
+import {
+  readParameters,
+  segmentKey,
+  shareRollout,
+  translateStickiness,
+  translateStrategy,
+} from './unleash-strategies.ts'
 import { off, on, UnleashVariations } from './unleash-variations.ts'
 
 /**
@@ -52,10 +58,10 @@ export function translateUnleash(body: unknown): TranslatedDocument {
   const schema = isObject(body) && Array.isArray(body.events) ? unleashEvents : unleashFeatures
   const warnings: Warning[] = []
   const document = readVendor<typeof unleashEvents | typeof unleashFeatures>(schema, body, { kind, warnings })
-  const state = stateOf(document)
+  const state = readState(document)
   const translated = translateState(state, [defaultEnvironment], (translation) =>
     [...state.features.values()].map(({ part, origin }) => {
-      const settings = settingsOf(part, origin, translation)
+      const settings = translateSettings(part, origin, translation)
       const definition = withoutUndefined({ ...describe(part, translation), ...settings, offVariation: off })
       return { origin, definition }
     }),
@@ -93,10 +99,10 @@ const kind = 'a document of Unleash: {"features": [{"name", "enabled", …}]}'
 function translateExport(body: unknown): TranslatedDocument {
   const warnings: Warning[] = []
   const tables = readVendor(unleashExport, body, { kind, warnings })
-  const features = featuresOf(tables)
+  const features = assembleFeatures(tables)
   const state = {
     features: new Map(features.map(({ whole, origin }) => [whole.name, { part: whole, origin }])),
-    segments: segmentsOf(tables),
+    segments: indexSegments(tables),
   }
   const names = new Set(tables.featureEnvironments.map(({ environment }) => environment))
   const translate = (translation: Translation) => features.map((one) => translateExported(one, names, translation))
@@ -137,7 +143,7 @@ function translateSegment({ part, origin }: Located<UnleashSegment>, issues: Inp
   const { id, name, constraints } = part
   // A segment without constraints would match every user.
   if (constraints === undefined) issues.push({ path: `${origin}.constraints`, message: withoutConstraints })
-  const condition = allOf((constraints ?? []).map(constraintCondition))
+  const condition = allOf((constraints ?? []).map(translateConstraint))
   return {
     origin,
     definition: withoutUndefined({ key: segmentKey(id), description: name ?? undefined, if: condition }),
@@ -156,7 +162,7 @@ function translateExported(
   const described = describe(whole, translation)
   const settings = new Map(
     environments.map(({ environment, feature }) => {
-      return [environment, withoutUndefined(settingsOf(feature, origin, translation))] as const
+      return [environment, withoutUndefined(translateSettings(feature, origin, translation))] as const
     }),
   )
   const { default: top } = Object.fromEntries(settings)
@@ -183,13 +189,13 @@ function describe(feature: UnleashFeature, { variations }: Translation) {
     key: feature.name,
     type: own.type,
     description: feature.description ?? undefined,
-    tags: tagsOf(feature),
+    tags: notesToTags(feature),
     variations: own.toJson(),
   }
 }
 
 /** Translates the strategies of one environment, or of the single state that clients fetch. */
-function settingsOf(feature: UnleashFeature, origin: string, translation: Translation) {
+function translateSettings(feature: UnleashFeature, origin: string, translation: Translation) {
   const { prerequisites, unsatisfied } = translateDependencies(feature.dependencies ?? [], translation)
   // An empty list of strategies enables the feature for all users, a missing list for none.
   const strategies: readonly UnleashStrategy[] =
@@ -236,9 +242,9 @@ function strategyRules(
   { state, variations: all, faults }: Translation,
 ): Rule[] {
   const variations = all.get(feature.name) as UnleashVariations
-  const condition = strategyCondition(strategy, state.segments)
+  const condition = translateStrategy(strategy, state.segments)
   const described = strategy.title ? { description: strategy.title } : {}
-  const choice = choiceOf(strategy, feature)
+  const choice = chooseVariants(strategy, feature)
   const at = `${choice.variants === strategy.variants ? strategyAt : origin}.variants`
   // The weight of a single variant does not matter.
   const isShared = choice.variants.filter(({ weight }) => weight > 0).length > 1
@@ -248,7 +254,7 @@ function strategyRules(
       faults.push({ path: `${at}[${index}].weight`, message: 'must be a whole number, as several variants share' })
     return []
   }
-  const serve = serveOf(choice, variations)
+  const serve = translateServe(choice, variations)
   if (!serve) {
     faults.push({ path: at, message: 'have weights that sum to more than 10,000, and Unleash makes 1,000' })
     return []
@@ -264,13 +270,13 @@ interface Choice {
 }
 
 /** A strategy uses its own variants if they have a weight. Unleash writes a missing group as the word `undefined`. */
-function choiceOf(strategy: UnleashStrategy, feature: UnleashFeature): Choice {
+function chooseVariants(strategy: UnleashStrategy, feature: UnleashFeature): Choice {
   const { variants, parameters } = strategy
   if (!variants?.some(({ weight }) => weight > 0)) {
     const shared = feature.variants ?? []
     return { variants: shared, salt: feature.name, stickiness: shared[0]?.stickiness ?? 'default' }
   }
-  const inherited = parameters?.stickiness === undefined ? 'default' : parametersOf(strategy)('stickiness')
+  const inherited = parameters?.stickiness === undefined ? 'default' : readParameters(strategy)('stickiness')
   return { variants, salt: String(parameters?.groupId), stickiness: variants[0]?.stickiness || inherited }
 }
 
@@ -284,24 +290,24 @@ function overrideRules(
   return variants.flatMap((variant) => {
     const overrides = (variant.overrides ?? []).filter(({ values }) => values.length > 0)
     if (overrides.length === 0) return []
-    const any = overrides.map(({ contextName, values }) => equals(attributeOf(contextName), values))
-    return [{ if: { all: [condition, { any }] }, serve: { variation: variations.nameOf(variant) } }]
+    const any = overrides.map(({ contextName, values }) => equals(translateAttribute(contextName), values))
+    return [{ if: { all: [condition, { any }] }, serve: { variation: variations.resolveName(variant) } }]
   })
 }
 
 /** Returns undefined if the weights need too many parts. */
-function serveOf({ variants, salt, stickiness }: Choice, variations: UnleashVariations): Serve | undefined {
+function translateServe({ variants, salt, stickiness }: Choice, variations: UnleashVariations): Serve | undefined {
   const weighed = variants.filter(({ weight }) => weight > 0)
   const [first, ...others] = weighed
   if (!first) return { variation: on }
-  if (others.length === 0) return { variation: variations.nameOf(first) }
+  if (others.length === 0) return { variation: variations.resolveName(first) }
   const found = partsToWeights(
-    weighed.map((variant) => ({ variation: variations.nameOf(variant), parts: variant.weight })),
+    weighed.map((variant) => ({ variation: variations.resolveName(variant), parts: variant.weight })),
   )
   if (!found) return undefined
   const { weights, parts: buckets } = found
   // An empty attribute name makes Unleash choose randomly.
-  const bucketBy = bucketByOf(stickiness || 'random')
+  const bucketBy = translateStickiness(stickiness || 'random')
   const bucketing = bucketBy === undefined ? { salt, buckets } : { bucketBy, salt, buckets }
   return { rollout: { algorithm: 'unleashVariants', ...bucketing, weights } }
 }

@@ -4,14 +4,14 @@ import { never } from '../../../formats/join-conditions.ts'
 import type { UnleashConstraint } from './unleash-document.ts'
 
 /** Maps an attribute name of Unleash to ours. */
-export function attributeOf(contextName: string): string {
+export function translateAttribute(contextName: string): string {
   return contextName === 'userId' ? 'targetingKey' : contextName
 }
 
 /**
  * Translates a constraint. A missing constraint, or one with an unknown operator, matches no context, inverted or not.
  */
-export function constraintCondition(constraint: UnleashConstraint | null): Condition {
+export function translateConstraint(constraint: UnleashConstraint | null): Condition {
   const condition = constraint ? plainCondition(constraint) : undefined
   if (!condition) return never
   return constraint?.inverted ? { not: condition } : condition
@@ -24,7 +24,7 @@ function plainCondition({
   value,
   caseInsensitive,
 }: UnleashConstraint): Condition | undefined {
-  const attribute = attributeOf(contextName)
+  const attribute = translateAttribute(contextName)
   const texts = values ?? []
   if (operator === 'IN') return equals(attribute, trimmed(texts))
   if (operator === 'NOT_IN') return { not: equals(attribute, trimmed(texts)) }

@@ -105,7 +105,7 @@ export interface Located<Part> {
 /**
  * Returns the state in a document, or the result of its changes. The last of several entries with the same name counts.
  */
-export function stateOf(document: z.infer<typeof unleashFeatures> | z.infer<typeof unleashEvents>): UnleashState {
+export function readState(document: z.infer<typeof unleashFeatures> | z.infer<typeof unleashEvents>): UnleashState {
   const features = new Map<string, Located<UnleashFeature>>()
   const segments = new Map<number, Located<UnleashSegment>>()
   const take = (part: UnleashFeature, origin: string) => features.set(part.name, { part, origin })

@@ -63,7 +63,7 @@ export const unleashExport = z.object({
 export type UnleashExport = z.infer<typeof unleashExport>
 
 /** A feature in one environment. */
-export interface FeatureIn {
+export interface FeatureEnvironment {
   readonly environment: string
   readonly feature: UnleashFeature
 }
@@ -73,12 +73,12 @@ export interface ExportedFeature {
   readonly origin: string
   /** The shared properties, with the strategies and variants of all environments, to determine the variations. */
   readonly whole: UnleashFeature
-  readonly environments: readonly FeatureIn[]
+  readonly environments: readonly FeatureEnvironment[]
   readonly tags: readonly string[]
 }
 
 /** Joins the tables of an export. */
-export function featuresOf(tables: UnleashExport): ExportedFeature[] {
+export function assembleFeatures(tables: UnleashExport): ExportedFeature[] {
   const strategies = group(tables.featureStrategies ?? [], ({ featureName }) => featureName)
   const environments = group(tables.featureEnvironments, ({ featureName }) => featureName)
   const tags = group(tables.featureTags ?? [], ({ featureName }) => featureName)
@@ -87,14 +87,14 @@ export function featuresOf(tables: UnleashExport): ExportedFeature[] {
   return tables.features.map((row, index) => {
     const own = strategies.get(row.name) ?? []
     const dependencies = (parents.get(row.name) ?? []).flatMap((one) => one.dependencies)
-    const strategyOf = (one: (typeof own)[number]): UnleashStrategy => ({
+    const toStrategy = (one: (typeof own)[number]): UnleashStrategy => ({
       ...one,
       name: one.name ?? one.strategyName ?? 'default',
       segments: [...(one.segments ?? []), ...(segments.get(one.id ?? '') ?? []).map(({ segmentId }) => segmentId)],
     })
     const inEnvironments = (environments.get(row.name) ?? []).map(({ environment, enabled, variants }) => {
       const here = own.filter((one) => !one.disabled && (one.environment ?? environment) === environment)
-      const ordered = here.toSorted(byOrder).map(strategyOf)
+      const ordered = here.toSorted(byOrder).map(toStrategy)
       const shared = variants?.length ? variants : row.variants
       // In an export, a feature without strategies is off. In the format that clients fetch, it would be on.
       const feature = {
@@ -127,7 +127,7 @@ function byOrder(a: z.infer<typeof strategyRow>, b: z.infer<typeof strategyRow>)
   return (a.sortOrder ?? 0) - (b.sortOrder ?? 0) || (a.id ?? '').localeCompare(b.id ?? '')
 }
 
-export function segmentsOf({ segments }: UnleashExport): Map<number, Located<UnleashSegment>> {
+export function indexSegments({ segments }: UnleashExport): Map<number, Located<UnleashSegment>> {
   return new Map((segments ?? []).map((part, index) => [part.id, { part, origin: `segments[${index}]` }]))
 }
 

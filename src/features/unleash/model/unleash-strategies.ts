@@ -1,17 +1,17 @@
 import type { Condition, Rollout } from '../../../evaluation/model/model.ts'
 import { bucketsCount } from '../../../evaluation/model/names.ts'
 import { allOf, never } from '../../../formats/join-conditions.ts'
-import { attributeOf, constraintCondition, equals } from './unleash-conditions.ts'
+import { equals, translateAttribute, translateConstraint } from './unleash-conditions.ts'
 import type { UnleashStrategy } from './unleash-document.ts'
 
 /** Combines the constraints, the segments and the built-in condition of a strategy. */
-export function strategyCondition(strategy: UnleashStrategy, segments: ReadonlyMap<number, unknown>): Condition {
+export function translateStrategy(strategy: UnleashStrategy, segments: ReadonlyMap<number, unknown>): Condition {
   const { constraints, segments: ids, name } = strategy
   const activate = Object.hasOwn(activations, name) ? activations[name] : undefined
   return allOf([
-    ...(constraints ?? []).map(constraintCondition),
+    ...(constraints ?? []).map(translateConstraint),
     ...(ids ?? []).map((id) => (segments.has(id) ? { segment: segmentKey(id) } : never)),
-    ...(activate ? activate(parametersOf(strategy)) : [never]),
+    ...(activate ? activate(readParameters(strategy)) : [never]),
   ])
 }
 
@@ -23,7 +23,7 @@ export function segmentKey(id: number): string {
 /** Returns a parameter as text, or '' if it is missing. */
 type Parameters = (name: string) => string
 
-export function parametersOf({ parameters }: UnleashStrategy): Parameters {
+export function readParameters({ parameters }: UnleashStrategy): Parameters {
   return (name) => String((parameters && Object.hasOwn(parameters, name) ? parameters[name] : '') ?? '')
 }
 
@@ -33,18 +33,18 @@ export function parametersOf({ parameters }: UnleashStrategy): Parameters {
  */
 const activations: Readonly<Record<string, (parameters: Parameters) => Condition[]>> = {
   default: () => [],
-  userWithId: (parameters) => [oneOf('targetingKey', parameters('userIds'))],
+  userWithId: (parameters) => [matchList('targetingKey', parameters('userIds'))],
   flexibleRollout: (parameters) =>
-    share(bucketByOf(parameters('stickiness') || 'default'), parameters('groupId'), parameters('rollout')),
+    share(translateStickiness(parameters('stickiness') || 'default'), parameters('groupId'), parameters('rollout')),
   gradualRolloutUserId: (parameters) => share('targetingKey', parameters('groupId'), parameters('percentage')),
   gradualRolloutSessionId: (parameters) => share('sessionId', parameters('groupId'), parameters('percentage')),
   gradualRolloutRandom: (parameters) => share('random', parameters('groupId'), parameters('percentage')),
   remoteAddress: (parameters) => [remoteAddress(parameters('IPs'))],
-  applicationHostname: (parameters) => [oneOf('hostname', parameters('hostNames'), { caseInsensitive: true })],
+  applicationHostname: (parameters) => [matchList('hostname', parameters('hostNames'), { caseInsensitive: true })],
 }
 
 /** Ignores spaces around commas, but not before the first and after the last item, as Unleash does. */
-function listOf(text: string): string[] {
+function splitList(text: string): string[] {
   if (text === '') return []
   const items = text.split(',')
   return items.map((item, index) => {
@@ -53,14 +53,14 @@ function listOf(text: string): string[] {
   })
 }
 
-function oneOf(attribute: string, list: string, how: { readonly caseInsensitive?: true } = {}): Condition {
-  const values = listOf(list)
+function matchList(attribute: string, list: string, how: { readonly caseInsensitive?: true } = {}): Condition {
+  const values = splitList(list)
   return values.length === 0 ? never : { attribute, op: 'in', values, ...how }
 }
 
 /** IPv6 addresses match only in the same notation. */
 function remoteAddress(list: string): Condition {
-  const addresses = listOf(list)
+  const addresses = splitList(list)
   const blocks = addresses.filter((address) => !address.includes(':'))
   return {
     any: [equals('remoteAddress', addresses), { attribute: 'remoteAddress', op: 'unleash:IN_CIDR', values: blocks }],
@@ -68,8 +68,8 @@ function remoteAddress(list: string): Condition {
 }
 
 /** Returns `bucketBy` for a stickiness, or undefined for `default`. */
-export function bucketByOf(stickiness: string): string | undefined {
-  return stickiness === 'default' ? undefined : attributeOf(stickiness)
+export function translateStickiness(stickiness: string): string | undefined {
+  return stickiness === 'default' ? undefined : translateAttribute(stickiness)
 }
 
 /** Matches the first `percentage` of the hundred buckets of Unleash. There are no fractions. */

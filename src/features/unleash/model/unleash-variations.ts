@@ -36,8 +36,8 @@ export class UnleashVariations {
   }
 
   /** Returns the variation for a variant. */
-  nameOf(variant: UnleashVariant): string {
-    return this.#names.get(JSON.stringify(resultOf(variant))) ?? on
+  resolveName(variant: UnleashVariant): string {
+    return this.#names.get(JSON.stringify(toVariationValue(variant))) ?? on
   }
 
   /** Returns the variations whose variant has one of these names. */
@@ -58,7 +58,7 @@ export class UnleashVariations {
   }
 
   #add(variant: UnleashVariant): void {
-    const result = resultOf(variant)
+    const result = toVariationValue(variant)
     const text = JSON.stringify(result)
     if (this.#names.has(text)) return
     let name = variant.name
@@ -68,6 +68,6 @@ export class UnleashVariations {
   }
 }
 
-function resultOf({ name, payload }: UnleashVariant): { [property: string]: Json } {
+function toVariationValue({ name, payload }: UnleashVariant): { [property: string]: Json } {
   return { name, ...(payload ? { payload } : {}), enabled: true, feature_enabled: true }
 }

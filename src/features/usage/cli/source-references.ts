@@ -22,17 +22,17 @@ const word = /[\w-]+/g
 export function findInSource(folder: string, keys: readonly string[]): ReadonlyMap<string, readonly SourceReference[]> {
   const found = new Map<string, SourceReference[]>(keys.map((key) => [key, []]))
   const byWord = Map.groupBy(found.keys(), (key) => key.match(word)?.[0] ?? key)
-  for (const file of filesIn(folder)) {
+  for (const file of walkFiles(folder)) {
     const text = readFileSync(file, 'utf8')
     if (text.includes('\0')) continue
     for (const [index, line] of text.split('\n').entries())
-      for (const key of keysIn(line, byWord)) found.get(key)?.push({ file, line: index + 1 })
+      for (const key of findKeys(line, byWord)) found.get(key)?.push({ file, line: index + 1 })
   }
   return found
 }
 
 /** Returns the keys in a line. `byWord` groups all keys by their first word. */
-function keysIn(line: string, byWord: ReadonlyMap<string, readonly string[]>): ReadonlySet<string> {
+function findKeys(line: string, byWord: ReadonlyMap<string, readonly string[]>): ReadonlySet<string> {
   const found = new Set<string>()
   for (const { 0: first, index } of line.matchAll(word)) {
     for (const key of byWord.get(first) ?? []) {
@@ -44,15 +44,15 @@ function keysIn(line: string, byWord: ReadonlyMap<string, readonly string[]>): R
   return found
 }
 
-function* filesIn(folder: string): Generator<string> {
-  for (const entry of entriesOf(folder)) {
+function* walkFiles(folder: string): Generator<string> {
+  for (const entry of readFolder(folder)) {
     const path = join(folder, entry.name)
-    if (entry.isDirectory() && !entry.name.startsWith('.') && !skipped.has(entry.name)) yield* filesIn(path)
+    if (entry.isDirectory() && !entry.name.startsWith('.') && !skipped.has(entry.name)) yield* walkFiles(path)
     else if (entry.isFile() && statSync(path).size <= fileBytesMax) yield path
   }
 }
 
-function entriesOf(folder: string) {
+function readFolder(folder: string) {
   try {
     return readdirSync(folder, { withFileTypes: true }).sort((a, b) => (a.name < b.name ? -1 : 1))
   } catch (error) {

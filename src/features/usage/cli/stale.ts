@@ -73,10 +73,10 @@ function describe(report: StaleReport, find: FindSource | undefined): string {
   const { days, countedSince, partial, skipped } = report
   const rows = listStale(report).map((flag) => [
     flag.namespace === 'default' ? flag.key : `${flag.namespace} ${flag.key}`,
-    flag.reasons.map((reason) => sentenceOf(reason, days, flag)).join('; '),
+    flag.reasons.map((reason) => describeReason(reason, days, flag)).join('; '),
     flag.lastEvaluatedAt === null ? (flag.uncounted ? 'unknown' : 'never') : formatLastEvaluation(flag.lastEvaluatedAt),
     flag.owner ?? '',
-    usersOf(flag.blockedBy),
+    formatDependents(flag.blockedBy),
     ...(find ? [sourceText(find(flag.key))] : []),
     adviseNextStep(flag, find?.(flag.key)),
   ])
@@ -105,7 +105,7 @@ function describe(report: StaleReport, find: FindSource | undefined): string {
   )
 }
 
-function usersOf({ flags, segments, clients, services = clients }: StaleFlag['blockedBy']): string {
+function formatDependents({ flags, segments, clients, services = clients }: StaleFlag['blockedBy']): string {
   return [...flags, ...segments, ...services].join(', ')
 }
 
@@ -116,12 +116,12 @@ function adviseNextStep(
   if (removable && source.length === 0)
     return `flags-mesh delete ${quoteForShell(key)}${formatScopeOptions({ namespace, environment: undefined })}`
   if (uncounted && !lastEvaluatedAt && source.length === 0) return 'check whether any code still reads it'
-  return source.length > 0 || lastEvaluatedAt || usersOf(blockedBy)
+  return source.length > 0 || lastEvaluatedAt || formatDependents(blockedBy)
     ? 'remove its uses'
     : 'wait for 7 days of usage data'
 }
 
-function sentenceOf(
+function describeReason(
   reason: string,
   days: number,
   flag: Pick<ListedFlag, 'variation' | 'expectedUntil' | 'uncounted'>,

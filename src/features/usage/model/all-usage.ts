@@ -69,7 +69,7 @@ export function flagName(namespace: string, key: string): string {
 }
 
 /** Returns the evaluations of all flags in the whole mesh, in one pass over the counters. */
-export function* allUsage(
+export function* readAllUsage(
   usage: Usage,
   now: Now,
   { fromMs, hours, wants }: AllUsageQuery,
@@ -82,7 +82,7 @@ export function* allUsage(
   const missed = new Map<string, MissedFlag>()
   let countedSinceMs = usage.evaluations.startedMs
 
-  function takerOf(cell: Cell): TakeCount | undefined {
+  function selectCell(cell: Cell): TakeCount | undefined {
     if (cell.flag === '' && cell.reason !== missingReason) {
       return (_, __, toMs) => {
         isPartial ||= toMs >= fromMs
@@ -91,14 +91,14 @@ export function* allUsage(
     }
     if (!wants(cell)) return undefined
     if (cell.reason === missingReason) {
-      const one = missedOf(missed, cell)
+      const one = getMissedFlag(missed, cell)
       return (count, _, toMs) => {
         if (toMs < fromMs) return
         one.count += count
         one.lastAskedMs = Math.max(one.lastAskedMs, Math.min(toMs, now.wallMs))
       }
     }
-    const totals = totalsOf(flags, cell, hours)
+    const totals = getTotals(flags, cell, hours)
     if (cell.reason === clientReason) return (_, __, toMs) => toMs >= fromMs && totals.clients.add(cell.variation)
     if (cell.reason === markReason) return markTaker(totals, fromMs, now.wallMs)
     let isServed = false
@@ -116,7 +116,7 @@ export function* allUsage(
   }
 
   const always = { fromMs: 0, toMs: Number.POSITIVE_INFINITY, minutesFromMs: Number.POSITIVE_INFINITY }
-  yield* usage.read(now, { ...always, hoursFromMs: hours > 0 ? firstHourMs : Number.POSITIVE_INFINITY, takerOf })
+  yield* usage.read(now, { ...always, hoursFromMs: hours > 0 ? firstHourMs : Number.POSITIVE_INFINITY, selectCell })
   return { isPartial, lacksFlags, countedSinceMs, flags, missed: [...missed.values()].filter(({ count }) => count > 0) }
 }
 
@@ -133,7 +133,7 @@ function markTaker(totals: FlagTotals, fromMs: number, nowMs: number): TakeCount
   }
 }
 
-function totalsOf(flags: Map<string, FlagTotals>, { namespace, flag }: Cell, hours: number): FlagTotals {
+function getTotals(flags: Map<string, FlagTotals>, { namespace, flag }: Cell, hours: number): FlagTotals {
   const name = flagName(namespace, flag)
   const held = flags.get(name)
   if (held !== undefined) return held
@@ -150,7 +150,7 @@ function totalsOf(flags: Map<string, FlagTotals>, { namespace, flag }: Cell, hou
   return totals
 }
 
-function missedOf(missed: Map<string, MissedFlag>, { namespace, environment, flag: key }: Cell): MissedFlag {
+function getMissedFlag(missed: Map<string, MissedFlag>, { namespace, environment, flag: key }: Cell): MissedFlag {
   const name = `${namespace}|${environment}|${key}`
   const one = missed.get(name) ?? { namespace, environment, key, count: 0, lastAskedMs: 0 }
   missed.set(name, one)

@@ -9,7 +9,7 @@ export interface Clients {
 }
 
 /** Separates the names in cells with `clientReason`. */
-export function clientsOf(names: Iterable<string>): Clients {
+export function parseClients(names: Iterable<string>): Clients {
   const sorted = [...names].sort()
   return {
     clients: sorted.filter((name) => !name.startsWith(servicePrefix)),

@@ -6,14 +6,14 @@ import type { Usage } from './usage.ts'
 const dayMs = 86_400_000
 
 /** Returns the evaluations of each environment of a namespace since yesterday. Omits those without any. */
-export function* environmentUsage(
+export function* readEnvironmentUsage(
   usage: Usage,
   now: Now,
   namespace: string,
 ): Generator<undefined, ReadonlyMap<string, number>> {
   const counts = new Map<string, number>()
   const takers = new Map<string, TakeCount>()
-  function takerOf({ namespace: own, environment, reason }: Cell): TakeCount | undefined {
+  function selectCell({ namespace: own, environment, reason }: Cell): TakeCount | undefined {
     if (own !== namespace || reason === clientReason || reason === missingReason) return undefined
     const take = takers.get(environment) ?? ((count) => counts.set(environment, (counts.get(environment) ?? 0) + count))
     takers.set(environment, take)
@@ -21,6 +21,12 @@ export function* environmentUsage(
   }
   // Whole days are the fewest counts to read.
   const never = Number.POSITIVE_INFINITY
-  yield* usage.read(now, { fromMs: now.wallMs - dayMs, toMs: never, hoursFromMs: never, minutesFromMs: never, takerOf })
+  yield* usage.read(now, {
+    fromMs: now.wallMs - dayMs,
+    toMs: never,
+    hoursFromMs: never,
+    minutesFromMs: never,
+    selectCell,
+  })
   return counts
 }

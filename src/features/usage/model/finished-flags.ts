@@ -12,13 +12,13 @@ import {
 } from '../../../evaluation/model/served.ts'
 
 /** Returns the environments that decide whether a release is finished: those for production, or else all. */
-export function decidingEnvironments(names: readonly string[]): readonly string[] {
+export function pickDecidingEnvironments(names: readonly string[]): readonly string[] {
   const production = names.filter(isProduction)
   return production.length > 0 ? production : [defaultEnvironment, ...names]
 }
 
 /** Returns the variation that all users have in these environments, or undefined if the flag is not fully released. */
-export function releasedVariation(
+export function findReleasedVariation(
   flag: FlagDefinition,
   environments: readonly string[],
   nowMs: number,

@@ -6,7 +6,7 @@ import {
   markReason,
   missingReason,
 } from '../../../counters/evaluations/cells.ts'
-import { type Clients, clientsOf } from './clients.ts'
+import { type Clients, parseClients } from './clients.ts'
 import type { TakeCount } from './read-counts.ts'
 import type { Usage } from './usage.ts'
 
@@ -46,7 +46,7 @@ export interface FlagUsage extends Clients {
  * Returns a flag's evaluations across the mesh. A period that overlaps the requested range counts in full. Periods are
  * minutes for the last hour, hours for the last 6 days, and days before that.
  */
-export function* flagUsage(usage: Usage, now: Now, query: FlagUsageQuery): Generator<undefined, FlagUsage> {
+export function* readFlagUsage(usage: Usage, now: Now, query: FlagUsageQuery): Generator<undefined, FlagUsage> {
   const { namespace, flag, fromMs, toMs, by, environments } = query
   const parts = new Map<string, PartialCount>()
   const clients = new Set<string>()
@@ -54,7 +54,7 @@ export function* flagUsage(usage: Usage, now: Now, query: FlagUsageQuery): Gener
   let lastMs = 0
   let isPartial = false
 
-  function takerOf(cell: Cell): TakeCount | undefined {
+  function selectCell(cell: Cell): TakeCount | undefined {
     if (cell.flag !== flag || cell.namespace !== namespace || cell.reason === missingReason) return undefined
     if (cell.reason === markReason) {
       return (_count, beganMs, endMs) => {
@@ -73,25 +73,25 @@ export function* flagUsage(usage: Usage, now: Now, query: FlagUsageQuery): Gener
       lastMs = Math.max(lastMs, Math.min(endMs, now.wallMs))
       if (!isAsked) return
       evaluations += count
-      const part = partOf(cell, by, [beganMs, endMs])
+      const part = identifyGroup(cell, by, [beganMs, endMs])
       const name = Object.values(part).join('|')
       parts.set(name, { ...part, count: (parts.get(name)?.count ?? 0) + count })
     }
   }
 
   const since = { fromMs: 0, toMs: Number.POSITIVE_INFINITY, hoursFromMs: fromMs, minutesFromMs: fromMs }
-  yield* usage.read(now, { ...since, takerOf })
+  yield* usage.read(now, { ...since, selectCell })
   const order = (a: PartialCount, b: PartialCount) => (a.fromMs ?? 0) - (b.fromMs ?? 0) || b.count - a.count
   return {
     evaluations,
     isPartial,
     lastEvaluatedMs: lastMs === 0 ? null : lastMs,
     counts: [...parts.values()].sort(order),
-    ...clientsOf(clients),
+    ...parseClients(clients),
   }
 }
 
-function partOf(
+function identifyGroup(
   cell: Cell,
   by: FlagUsageQuery['by'],
   [fromMs, toMs]: readonly [number, number],

@@ -27,7 +27,7 @@ export interface CountsQuery {
   readonly minutesFromMs: number
   readonly nowMs: number
   /** Returns the receiver for the counts of a cell, or undefined to skip them. Called once per run. */
-  readonly takerOf: (cell: Cell) => TakeCount | undefined
+  readonly selectCell: (cell: Cell) => TakeCount | undefined
 }
 
 /** The registers of one run. */
@@ -40,13 +40,13 @@ interface Run {
  * Reads all counts of the requested cells once: a longer slice replaces those that it contains. Nodes with the same
  * registers return the same counts. Yields after each slice, so that the caller can yield to the event loop.
  */
-export function* countsOf(collection: Pick<Collection, 'records'>, query: CountsQuery): Generator<undefined> {
+export function* scanCounts(collection: Pick<Collection, 'records'>, query: CountsQuery): Generator<undefined> {
   const isInUse = usedSlices(query)
-  for (const { pages, slices } of runsOf(collection.records()).values()) {
+  for (const { pages, slices } of groupByRun(collection.records()).values()) {
     const takers = new Map<number, TakeCount>()
     for (const { key, value } of pages) {
       for (const [number, cell] of readPage(parseCounterKey(key).name, value)) {
-        const taker = query.takerOf(cell)
+        const taker = query.selectCell(cell)
         if (taker !== undefined) takers.set(number, taker)
       }
       yield
@@ -67,7 +67,7 @@ export function* countsOf(collection: Pick<Collection, 'records'>, query: Counts
   }
 }
 
-function runsOf(records: Iterable<RegisterRecord>): Map<RunId, Run> {
+function groupByRun(records: Iterable<RegisterRecord>): Map<RunId, Run> {
   const runs = new Map<RunId, Run>()
   for (const record of records) {
     const { kind, run } = parseCounterKey(record.key)

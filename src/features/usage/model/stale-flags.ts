@@ -23,7 +23,7 @@ export type StaleReason = 'unused' | 'oneSided' | 'overdue'
  * Returns the reasons why a flag is stale, or an empty list. `usage` covers the last `forMs`. Younger flags and shorter
  * periods are never stale.
  */
-export function staleReasons(flag: AgingFlag, usage: AllUsage, forMs: number, nowMs: number): StaleReason[] {
+export function findStaleReasons(flag: AgingFlag, usage: AllUsage, forMs: number, nowMs: number): StaleReason[] {
   if (flag.lifecycle === 'permanent') return []
   const reasons: StaleReason[] = []
   const knownSinceMs = Math.max(flag.createdMs, usage.countedSinceMs)
@@ -31,14 +31,14 @@ export function staleReasons(flag: AgingFlag, usage: AllUsage, forMs: number, no
     const totals = usage.flags.get(flagName(flag.namespace, flag.key))
     const { evaluations = 0, isMarked = false } = totals ?? {}
     if (evaluations === 0 && !isMarked && !usage.lacksFlags) reasons.push('unused')
-    if (soleVariation(flag, totals) !== undefined && !usage.isPartial) reasons.push('oneSided')
+    if (findSoleVariation(flag, totals) !== undefined && !usage.isPartial) reasons.push('oneSided')
   }
   if (flag.expectedUntilMs !== undefined && flag.expectedUntilMs <= nowMs) reasons.push('overdue')
   return reasons
 }
 
 /** Returns the variation that all evaluations had. For a finished release, only production counts. */
-export function soleVariation({ released }: AgingFlag, totals: FlagTotals | undefined): string | undefined {
+export function findSoleVariation({ released }: AgingFlag, totals: FlagTotals | undefined): string | undefined {
   const isFinished = released !== undefined && totals?.productionVariations.has(released)
   const [variation, ...others] = (isFinished ? totals?.productionVariations : totals?.variations) ?? []
   return others.length === 0 ? variation : undefined

@@ -1,7 +1,7 @@
 import type { Now } from '../../../base/clock.ts'
 import type { EvaluationCounter } from '../../../counters/evaluations/evaluation-counter.ts'
 import type { Collection } from '../../../replica/ports.ts'
-import { type CountsQuery, countsOf } from './read-counts.ts'
+import { type CountsQuery, scanCounts } from './read-counts.ts'
 
 const minuteMs = 60_000
 
@@ -24,7 +24,7 @@ export class Usage {
     const fromMs = Math.floor(nowMs / minuteMs) * minuteMs
     for (const _ of this.evaluations.collect(nowMs)) yield
     for (const { cell, count } of this.evaluations.pending(now))
-      if (fromMs < query.toMs) query.takerOf(cell)?.(count, fromMs, nowMs)
-    yield* countsOf(this.#collection, { ...query, nowMs })
+      if (fromMs < query.toMs) query.selectCell(cell)?.(count, fromMs, nowMs)
+    yield* scanCounts(this.#collection, { ...query, nowMs })
   }
 }

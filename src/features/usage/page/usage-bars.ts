@@ -20,7 +20,7 @@ const dayHours = 24
  * Returns the start of each of the last `hours` hours, and the end of the last one, which is the current hour. Returns
  * local days instead if there are more than 24 hours.
  */
-export function boundariesOf(hours: number, nowMs: number): readonly number[] {
+export function computeBoundaries(hours: number, nowMs: number): readonly number[] {
   if (hours <= dayHours) {
     const end = (Math.floor(nowMs / hourMs) + 1) * hourMs
     return Array.from({ length: hours + 1 }, (_, index) => end - (hours - index) * hourMs)
@@ -33,7 +33,7 @@ export function boundariesOf(hours: number, nowMs: number): readonly number[] {
 }
 
 /** Adds each count to the bar that contains the middle of its period. Nodes count old evaluations by days in UTC. */
-export function barsOf(counts: readonly Counted[], boundaries: readonly number[]): readonly Bar[] {
+export function buildBars(counts: readonly Counted[], boundaries: readonly number[]): readonly Bar[] {
   const bars = boundaries.slice(1).map((toMs, index) => {
     return { fromMs: boundaries[index] as number, toMs, total: 0, counts: new Map<string, number>() }
   })

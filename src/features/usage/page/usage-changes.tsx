@@ -21,10 +21,10 @@ export function UsageChanges({ flag, bars }: { readonly flag: Flag; readonly bar
     flag.version,
   )
   if (problem) return <NotLoaded what="changes" problem={problem} />
-  const placeOf = ({ at }: AuditEntry) => (Date.parse(at) - startMs) / (endMs - startMs)
+  const computePosition = ({ at }: AuditEntry) => (Date.parse(at) - startMs) / (endMs - startMs)
   const markers = new Map<number, AuditEntry[]>()
   for (const entry of body?.entries.filter(isVisibleHere) ?? []) {
-    const slot = Math.floor(placeOf(entry) * markersMax)
+    const slot = Math.floor(computePosition(entry) * markersMax)
     markers.set(slot, [...(markers.get(slot) ?? []), entry])
   }
   return (
@@ -32,7 +32,7 @@ export function UsageChanges({ flag, bars }: { readonly flag: Flag; readonly bar
       {[...markers].map(([slot, entries]) => (
         <>
           {entries.map((entry) => (
-            <i style={{ left: `${placeOf(entry) * 100}%` }} />
+            <i style={{ left: `${computePosition(entry) * 100}%` }} />
           ))}
           <a
             href={`${flagPath(flag.key, 'history')}#${entries[0]?.version}`}

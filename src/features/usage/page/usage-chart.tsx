@@ -27,8 +27,9 @@ export function UsageChart({ flag, bars, isDaily }: ChartProps) {
   const width = 100 / bars.length
   const current = chosen ?? bars.length - 1
   const bar = bars[current] as Bar
-  const labelOf = ({ fromMs }: Bar) => (isDaily ? formatDay : formatClockTime)(new Date(fromMs))
-  const periodOf = (one: Bar) => (isDaily ? labelOf(one) : `${labelOf(one)} – ${formatClockTime(new Date(one.toMs))}`)
+  const formatLabel = ({ fromMs }: Bar) => (isDaily ? formatDay : formatClockTime)(new Date(fromMs))
+  const formatPeriod = (one: Bar) =>
+    isDaily ? formatLabel(one) : `${formatLabel(one)} – ${formatClockTime(new Date(one.toMs))}`
   function onKey(event: KeyboardEvent): void {
     const next = { ArrowLeft: current - 1, ArrowRight: current + 1, Home: 0, End: bars.length - 1 }[event.key]
     if (next === undefined) return
@@ -50,7 +51,9 @@ export function UsageChart({ flag, bars, isDaily }: ChartProps) {
         aria-valuemin={0}
         aria-valuemax={bars.length - 1}
         aria-valuenow={current}
-        aria-valuetext={[periodOf(bar), ...linesOf(bar, names).map(({ name, text }) => `${name} ${text}`)].join(', ')}
+        aria-valuetext={[formatPeriod(bar), ...describeBar(bar, names).map(({ name, text }) => `${name} ${text}`)].join(
+          ', ',
+        )}
         onKeyDown={onKey}
         onFocus={({ currentTarget }) => currentTarget.matches(':focus-visible') && setChosen(current)}
         onBlur={() => setChosen(undefined)}
@@ -64,13 +67,13 @@ export function UsageChart({ flag, bars, isDaily }: ChartProps) {
           {bars.map((one, index) => (
             <g class={index === chosen ? 'chosen' : ''}>
               <rect class="column" x={`${index * width}%`} width={`${width}%`} height={height} />
-              {stackOf(one, names, max).map(({ name, y, tall }) => (
+              {stackBar(one, names, max).map(({ name, y, tall }) => (
                 <rect
                   x={`${(index + 0.1) * width}%`}
                   width={`${0.8 * width}%`}
                   y={y}
                   height={tall}
-                  fill={fillOf(flag, name)}
+                  fill={pickFill(flag, name)}
                 />
               ))}
             </g>
@@ -78,8 +81,8 @@ export function UsageChart({ flag, bars, isDaily }: ChartProps) {
         </svg>
         {chosen !== undefined && (
           <div class="tip" style={placeOfTip((current + 0.5) * width)} aria-hidden="true">
-            <b>{periodOf(bar)}</b>
-            {linesOf(bar, names).map(({ name, text }) => (
+            <b>{formatPeriod(bar)}</b>
+            {describeBar(bar, names).map(({ name, text }) => (
               <span>
                 {Object.hasOwn(flag.variations, name) ? <Variation flag={flag} name={name} /> : name}{' '}
                 <span>{text}</span>
@@ -92,7 +95,7 @@ export function UsageChart({ flag, bars, isDaily }: ChartProps) {
         {bars.map((one, index) =>
           // Every sixth bar has a label, counted from the last one.
           bars.length <= 7 || (bars.length - 1 - index) % 6 === 0 ? (
-            <span style={{ left: `${(index + 0.5) * width}%` }}>{labelOf(one)}</span>
+            <span style={{ left: `${(index + 0.5) * width}%` }}>{formatLabel(one)}</span>
           ) : null,
         )}
       </div>
@@ -106,7 +109,7 @@ function placeOfTip(percent: number) {
 }
 
 /** Returns the total and the counts of a bar as text. */
-function linesOf({ total, counts }: Bar, names: readonly string[]) {
+function describeBar({ total, counts }: Bar, names: readonly string[]) {
   const parts = names
     .filter((name) => counts.has(name))
     .map((name) => ({ name: name || texts.none, text: formatCount(counts.get(name) ?? 0) }))
@@ -114,7 +117,7 @@ function linesOf({ total, counts }: Bar, names: readonly string[]) {
 }
 
 /** Returns the parts of a bar from the bottom to the top. */
-function stackOf({ counts }: Bar, names: readonly string[], max: number) {
+function stackBar({ counts }: Bar, names: readonly string[], max: number) {
   let top = height
   return names.flatMap((name) => {
     const part = counts.get(name) ?? 0
@@ -126,7 +129,7 @@ function stackOf({ counts }: Bar, names: readonly string[], max: number) {
   })
 }
 
-function fillOf(flag: Flag, name: string): string {
+function pickFill(flag: Flag, name: string): string {
   const look = pickVariationStyle(flag, name)
   return look > 0 ? `url(#p${look})` : 'var(--text-3)'
 }

@@ -13,7 +13,7 @@ import { useResponse } from '../../../dashboard/state/use-response.ts'
 import { texts } from '../../../dashboard/texts.ts'
 import { LastEvaluation } from './last-evaluation.tsx'
 import { usageTexts as t } from './texts.ts'
-import { type Bar, barsOf, boundariesOf, type Counted } from './usage-bars.ts'
+import { type Bar, buildBars, type Counted, computeBoundaries } from './usage-bars.ts'
 import { UsageChart } from './usage-chart.tsx'
 
 const spans: readonly number[] = [24, 7 * 24, 30 * 24]
@@ -30,13 +30,13 @@ interface FlagUsage {
 export function Usage({ flag }: { readonly flag: Flag }) {
   const [hours, setHours] = useState(spans[0] as number)
   const minute = Math.floor(now.value / minuteMs)
-  const boundaries = boundariesOf(hours, minute * minuteMs)
+  const boundaries = computeBoundaries(hours, minute * minuteMs)
   const scope = { namespace: namespace.value, environment: environment.value }
   const query = { ...scope, from: new Date((boundaries[0] as number) + 1).toISOString(), by: 'hourAndVariation' }
   const { body, problem } = useResponse<FlagUsage>(`${buildApiPath('flags', flag.key)}/usage`, query, minute)
   if (problem) return <ErrorMessage problem={problem} />
   if (!body) return <div class="card waiting" aria-busy="true" />
-  const bars = barsOf(body.counts, boundaries)
+  const bars = buildBars(body.counts, boundaries)
   const total = bars.reduce((sum, bar) => sum + bar.total, 0)
   return (
     <div class="stack">

@@ -134,7 +134,7 @@ export interface OpenProposal {
 }
 
 /** Returns the places in a proposal. Its content cannot change, so a person must withdraw it. */
-export function placesInProposal(user: User, { id, changes }: OpenProposal): readonly Place[] {
+export function findUserInProposal(user: User, { id, changes }: OpenProposal): readonly Place[] {
   return changes.flatMap(({ namespace, key, before, after }) => {
     const places: Place[] = []
     for (const one of [before, after])

@@ -28,7 +28,7 @@ export function loginRoute(app: App, { callers }: Pick<RouteServices, 'callers'>
       const nowMs = nodeTime.wallMs()
       // A token cannot extend itself.
       const untilMs = logins.read(secretOf(request) ?? '', nowMs)?.untilMs ?? nowMs + daySeconds * 1_000
-      return withCookie(request, reply, logins.tokenOf({ keyId: caller.id, untilMs }), daySeconds)
+      return withCookie(request, reply, logins.issueToken({ keyId: caller.id, untilMs }), daySeconds)
     },
   })
 

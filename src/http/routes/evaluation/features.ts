@@ -25,7 +25,7 @@ const featuresQuery = z.strictObject({
 
 const format: BulkFormat = {
   name: 'features',
-  textOf: ({ key }, { value }) => (value === true ? JSON.stringify(key) : undefined),
+  serializeFlag: ({ key }, { value }) => (value === true ? JSON.stringify(key) : undefined),
 }
 
 /** Lists the sorted keys of the boolean flags that are on for a context. */

@@ -2,11 +2,11 @@ import { pino } from 'pino'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { randomFraction, seededRandom } from '../../../../src/base/random.ts'
 import { findDefaultRollout } from '../../../../src/evaluation/model/served.ts'
-import { firstServed } from '../../../../src/features/experiments/model/compare.ts'
+import { groupByFirstVariation } from '../../../../src/features/experiments/model/compare.ts'
 import { ComparisonSample } from '../../../../src/features/experiments/model/comparison-sample.ts'
-import { ComparisonsInForce } from '../../../../src/features/experiments/model/comparisons-in-force.ts'
+import { ActiveComparisons } from '../../../../src/features/experiments/model/comparisons-in-force.ts'
 import { pooled } from '../../../../src/features/experiments/model/stratum.ts'
-import { keyOf } from '../../../../src/features/experiments/model/subject-hash.ts'
+import { toSubjectKey } from '../../../../src/features/experiments/model/subject-hash.ts'
 import { type AutomationDeps, automateRollouts } from '../../../../src/features/releases/automation.ts'
 import { BanditUpdater } from '../../../../src/features/releases/model/bandit-updater.ts'
 import { createTestbed } from '../../../http/testbed.ts'
@@ -38,7 +38,7 @@ test('after each slice all nodes find the same weights: more for what does bette
   }
   exchange()
   exchange()
-  const [moved] = new ComparisonsInForce(ruleset, sha256).at('root', 0).bandits
+  const [moved] = new ActiveComparisons(ruleset, sha256).at('root', 0).bandits
   const keepers = all.map(({ tracker }) => new BanditUpdater(tracker, ruleset))
   const judged = (afterMs: number) =>
     keepers.map((keeper, rank) => keeper.judge(moved!, startMs + hourMs + afterMs, rank))
@@ -74,9 +74,9 @@ test('a subject who is moved to another variation counts for the first one', () 
   serve(1, 'aa00000000', 200)
   serve(0, 'aa00000000', 100)
   serve(1, 'bb00000000', 300)
-  expect(firstServed(sample).map((subjects) => [...subjects])).toEqual([
-    [[keyOf('aa00000000'), 100]],
-    [[keyOf('bb00000000'), 300]],
+  expect(groupByFirstVariation(sample).map((subjects) => [...subjects])).toEqual([
+    [[toSubjectKey('aa00000000'), 100]],
+    [[toSubjectKey('bb00000000'), 300]],
   ])
 })
 
@@ -116,7 +116,7 @@ test('the bandits of two environments both learn, even after an unrelated change
     ['b', { n: 1_000, x: 0 }],
     ['c', { n: 1_000, x: 500 }],
   ])
-  const inForce = () => new ComparisonsInForce(catalog.ruleset, sha256).at('root', Date.now())
+  const inForce = () => new ActiveComparisons(catalog.ruleset, sha256).at('root', Date.now())
   await automateRollouts({
     isStarting: () => false,
     peersMissNodes: async () => false,

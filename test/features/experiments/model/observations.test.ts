@@ -3,10 +3,10 @@ import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { Observations } from '../../../../src/features/experiments/model/observations.ts'
 import {
-  keyOf,
-  levelOf,
+  countLeadingZeros,
+  hashSubject,
   type SubjectKey,
-  subjectHash,
+  toSubjectKey,
 } from '../../../../src/features/experiments/model/subject-hash.ts'
 import { heavy } from '../../../support/heavy.ts'
 import vectors from '../../../support/vectors/stats.json' with { type: 'json' }
@@ -55,7 +55,7 @@ function hashOf(experiment: string, subject: string): string {
 }
 
 function subjectOf(experiment: string, subject: string) {
-  return keyOf(subjectHash(hashOf(experiment, subject)))
+  return toSubjectKey(hashSubject(hashOf(experiment, subject)))
 }
 
 /** Creates both arms according to the cases: users 5, 102, ... are in both, and the others alternate. */
@@ -79,7 +79,7 @@ function countsOf(sample: Observations, other: Observations): Omit<Counts, 'dige
     estimatedSubjects: sample.size * 2 ** sample.level,
     n: own.length,
     x: own.filter(({ at }) => at === 0).length,
-    atCommonLevel: sample.all().filter(({ key }) => levelOf(key) >= common).length,
+    atCommonLevel: sample.all().filter(({ key }) => countLeadingZeros(key) >= common).length,
   }
 }
 

@@ -6,7 +6,7 @@ import { ComparisonSample } from '../../../../src/features/experiments/model/com
 import { type Chunk, decodeChunk, encodeChunk } from '../../../../src/features/experiments/model/sample-chunk.ts'
 import { Samples } from '../../../../src/features/experiments/model/samples.ts'
 import type { Stratum } from '../../../../src/features/experiments/model/stratum.ts'
-import { subjectHash } from '../../../../src/features/experiments/model/subject-hash.ts'
+import { hashSubject } from '../../../../src/features/experiments/model/subject-hash.ts'
 import { inputCount } from '../../../support/input-count.ts'
 import { sha256 } from '../../../support/outcome-mesh.ts'
 
@@ -80,7 +80,7 @@ const acts: fc.Arbitrary<Act[]> = fc.array(
 function stateOf(samples: Samples) {
   const sample = samples.of(comparison)!
   const served = sample.served[0]!.inOrder()
-  const totals = served.map(({ key }) => [...sample.totalsOf(key)].reduce((sum, { total }) => sum + total, 0))
+  const totals = served.map(({ key }) => [...sample.listTotals(key)].reduce((sum, { total }) => sum + total, 0))
   return { served, converted: sample.converted.map((set) => set.inOrder()), totals }
 }
 
@@ -167,7 +167,7 @@ test('the loss of one evaluation in ten is found, also after most subjects have 
     const variation = bucket < 5_000 ? 0 : 1
     // Loses one evaluation in ten.
     if (variation === 0 && user % 10 === 0) continue
-    const hash = subjectHash(sha256(`${user}`))
+    const hash = hashSubject(sha256(`${user}`))
     sample.expose(even, { variation, hash, bucket }, user)
     if (user % 15_000 === 14_999) evidence.push(sample.ratioEvidence())
   }

@@ -8,7 +8,7 @@ import { usageCollection } from '../../../../src/counters/usage-collection.ts'
 import { parseFlag } from '../../../../src/evaluation/compile/check/parse.ts'
 import type { Guard } from '../../../../src/evaluation/model/model.ts'
 import { splitFlag } from '../../../../src/evaluation/ruleset/registers.ts'
-import { ComparisonsInForce } from '../../../../src/features/experiments/model/comparisons-in-force.ts'
+import { ActiveComparisons } from '../../../../src/features/experiments/model/comparisons-in-force.ts'
 import { GuardChecker } from '../../../../src/features/releases/model/guard-checker.ts'
 import { inputCount } from '../../../support/input-count.ts'
 import { meshOf, sha256, startMs } from '../../../support/outcome-mesh.ts'
@@ -23,7 +23,7 @@ const guard: Guard = { event: 'error', against: 'off', [action]: 'off' }
 
 function guarded(nodes: number, rollout: object, more: object = {}) {
   const mesh = meshOf(nodes, { key: 'risky', enabled: true, fallthrough: { rollout }, ...more })
-  const [watched] = new ComparisonsInForce(mesh.ruleset, sha256).at('root', 0).guarded
+  const [watched] = new ActiveComparisons(mesh.ruleset, sha256).at('root', 0).guarded
   const keepers = mesh.all.map(({ tracker }) => new GuardChecker(tracker))
   /** Serves users on one node and reports their errors on another. `rates` are the error rates of `on` and `off`. */
   function happen(users: number, rates: { readonly on: number; readonly off: number }, seed = 1) {
@@ -119,7 +119,7 @@ test('where an environment inherits the rollout, its guards judge by its own sub
     { weights: weights(5_000), guards: [guard] },
     { environments: { qa: { enabled: true } } },
   )
-  const { guarded: watched } = new ComparisonsInForce(ruleset, sha256).at('root', 0)
+  const { guarded: watched } = new ActiveComparisons(ruleset, sha256).at('root', 0)
   expect(watched.map(({ environment }) => environment)).toEqual(['default', 'qa'])
   expect(new Set(watched.map(({ id }) => id)).size).toBe(2)
 })
@@ -128,7 +128,7 @@ test('evidence survives all changes except the one that the guard would make', (
   const rollout = (then: string, on = 5_000) => ({ weights: weights(on), guards: [{ ...guard, [action]: then }] })
   const idsAfter = (then: string) => {
     const { ruleset } = guarded(1, rollout(then))
-    const watched = new ComparisonsInForce(ruleset, sha256)
+    const watched = new ActiveComparisons(ruleset, sha256)
     let writes = 0
     return (change: object) => {
       const document = { key: 'risky', enabled: true, fallthrough: { rollout: rollout(then) }, ...change }
@@ -156,7 +156,7 @@ test('the guards of a release free their place with its last step, and then lack
   const schedule = [{ at: new Date(endMs).toISOString(), weights: weights(10_000) }]
   const { happen, ruleset, watched, all } = guarded(1, { weights: weights(5_000), schedule, guards: [guard] })
   const { samples, tracker, serve } = all[0]!
-  const comparisons = new ComparisonsInForce(ruleset, sha256)
+  const comparisons = new ActiveComparisons(ruleset, sha256)
   const variations = Array.from({ length: sampledVariationsMax }, String)
   function stateAt(nowMs: number) {
     samples.retain(comparisons.at('root', nowMs).ids, nowMs)
@@ -190,7 +190,7 @@ test('harm from just before the last step stops the release, although the turn o
   const endMs = startMs + 3_600_000
   const schedule = [{ at: new Date(endMs).toISOString(), weights: weights(10_000) }]
   const { happen, ruleset, keepers, all } = guarded(2, { weights: weights(5_000), schedule, guards: [guard] })
-  const comparisons = new ComparisonsInForce(ruleset, sha256)
+  const comparisons = new ActiveComparisons(ruleset, sha256)
   function stopsAt(nowMs: number) {
     const { ids, guarded } = comparisons.at('root', nowMs)
     all[1]!.samples.retain(ids, nowMs)

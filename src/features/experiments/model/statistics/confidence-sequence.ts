@@ -17,7 +17,7 @@ export interface Level {
 /** Tightest at 5,000 subjects per arm, which suits experiments with usual rates. */
 export const experimentTightestAt = 2_500
 /** Returns the clock of two arms. */
-export function clockOf(control: number, variation: number): number {
+export function computeClock(control: number, variation: number): number {
   return (control * variation) / (control + variation)
 }
 

@@ -1,4 +1,4 @@
-import { alwaysValidP, clockOf, intervalFactor, type Level } from './confidence-sequence.ts'
+import { alwaysValidP, computeClock, intervalFactor, type Level } from './confidence-sequence.ts'
 
 /** The number of subjects of one variation, and how many had the outcome. */
 export interface Outcomes {
@@ -49,7 +49,7 @@ function variancePerSubject(outcomes: Outcomes): number {
 }
 
 /** Adds up subjects and events. */
-export function pooled(strata: readonly Arms<Outcomes>[]): Arms<Outcomes> {
+export function poolOutcomes(strata: readonly Arms<Outcomes>[]): Arms<Outcomes> {
   const sum = (arm: keyof Arms<Outcomes>) =>
     strata.reduce((total, one) => ({ n: total.n + one[arm].n, x: total.x + one[arm].x }), { n: 0, x: 0 })
   return { control: sum('control'), variation: sum('variation') }
@@ -95,7 +95,7 @@ function byRate({ control, variation }: Arms<Outcomes>): Estimate {
   const both = variancePerSubject({ n: control.n + variation.n, x: control.x + variation.x })
   return {
     difference: variation.x / variation.n - control.x / control.n,
-    variance: varianceOf({ control, variation }, variancePerSubject, both),
+    variance: computeDifferenceVariance({ control, variation }, variancePerSubject, both),
   }
 }
 
@@ -103,7 +103,7 @@ function byRate({ control, variation }: Arms<Outcomes>): Estimate {
  * Returns the variance of a difference. Each arm has at least the variance per subject of both arms together, because a
  * small arm without events would otherwise seem exact.
  */
-function varianceOf<T extends { readonly n: number }>(
+function computeDifferenceVariance<T extends { readonly n: number }>(
   { control, variation }: Arms<T>,
   perSubject: (arm: T) => number,
   both: number,
@@ -123,19 +123,19 @@ function byRatio({ control, variation }: Arms<Outcomes>): Estimate {
 type Estimate = Pick<Difference, 'difference' | 'variance'>
 
 function byMean({ control, variation }: Arms<Totals>): Estimate {
-  const both = spreadOf({
+  const both = computeVariance({
     n: control.n + variation.n,
     sum: control.sum + variation.sum,
     sumSquares: control.sumSquares + variation.sumSquares,
   })
   return {
     difference: variation.sum / variation.n - control.sum / control.n,
-    variance: varianceOf({ control, variation }, spreadOf, both),
+    variance: computeDifferenceVariance({ control, variation }, computeVariance, both),
   }
 }
 
 /** Returns the variance of the totals. */
-function spreadOf({ n, sum, sumSquares }: Totals): number {
+function computeVariance({ n, sum, sumSquares }: Totals): number {
   return Math.max(0, sumSquares - (sum * sum) / n) / (n - 1)
 }
 
@@ -144,7 +144,7 @@ function overStrata<T extends { readonly n: number }>(
   strata: readonly Arms<T>[],
   estimate: (arms: Arms<T>) => Estimate,
 ): Estimate & { readonly m: number } {
-  const clocks = strata.map(({ control, variation }) => clockOf(control.n, variation.n))
+  const clocks = strata.map(({ control, variation }) => computeClock(control.n, variation.n))
   const m = clocks.reduce((sum, clock) => sum + clock, 0)
   let difference = 0
   let variance = 0

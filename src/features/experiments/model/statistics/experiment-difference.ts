@@ -6,7 +6,7 @@ import {
   isEnoughForShares,
   type Outcomes,
   outcomesMin,
-  pooled,
+  poolOutcomes,
   stratifiedLnRatio,
   stratifiedMeanDifference,
   stratifiedRateDifference,
@@ -60,7 +60,7 @@ export function compareShares(
   tallies: readonly Arms<Outcomes>[],
   { alpha, served, converted }: SampledLevel,
 ): ExperimentDifference | undefined {
-  const all = pooled(strata)
+  const all = poolOutcomes(strata)
   const pairs = strata.filter(({ control, variation }) => control.n > 0 && variation.n > 0)
   if (!isEnoughForShares(all) || pairs.length === 0) return undefined
   const eventsAlpha = eventsShare * alpha * sampledShare([converted])
@@ -97,7 +97,7 @@ export function compareMeans(
   { alpha, served }: SampledLevel,
 ): ExperimentDifference | undefined {
   const pairs = strata.filter(({ control, variation }) => Math.min(control.n, variation.n) > 1)
-  if (!isEnough(pooled(pairs))) return undefined
+  if (!isEnough(poolOutcomes(pairs))) return undefined
   const level = { alpha: alpha * sampledShare([served]), tightestAt: experimentTightestAt }
   const found = stratifiedMeanDifference(pairs, level)
   return { difference: { estimate: found.difference, low: found.low, high: found.high, p: readP(found, level) } }

@@ -1,6 +1,6 @@
-import { type Arms, type Outcomes, outcomesMin, pooled } from './difference.ts'
+import { type Arms, type Outcomes, outcomesMin, poolOutcomes } from './difference.ts'
 import { exactRate } from './exact-rate.ts'
-import { exchange, ratioEvidence } from './ratio-evidence.ts'
+import { ratioEvidence, swapArms } from './ratio-evidence.ts'
 
 /** Accepted difference: in the rate itself (0.01 is one percentage point), or relative to the control's rate. */
 export type Tolerance = { readonly absolute: number } | { readonly relative: number }
@@ -32,11 +32,11 @@ const rateShare = 0.1
  * probability that it ever reaches 1 / alpha is at most alpha. `tallies` are those of `ratioEvidence`.
  */
 export function guardEvidence(tallies: readonly Arms<Outcomes>[], test: GuardTest): GuardEvidence {
-  const { worseBy, better, alpha, minSubjects, served = pooled(tallies) } = test
+  const { worseBy, better, alpha, minSubjects, served = poolOutcomes(tallies) } = test
   const isExact = 'relative' in worseBy || worseBy.absolute === 0
   const tolerated = 'relative' in worseBy ? worseBy.relative : relativeTo(served.control, worseBy.absolute, alpha)
   // If more events are better, fewer are harmful, so the arms are exchanged.
-  const harmful = better === 'down' ? tallies : exchange(tallies)
+  const harmful = better === 'down' ? tallies : swapArms(tallies)
   const ratio = better === 'down' ? 1 + tolerated : 1 / Math.max(0, 1 - tolerated)
   const logE = ratioEvidence(harmful, ratio) + (isExact ? 0 : Math.log(1 - rateShare))
   const enough =

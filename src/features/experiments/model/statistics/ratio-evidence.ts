@@ -69,10 +69,10 @@ const halvings = 32
 
 /** Returns the evidence of a difference in either direction. `ratioInterval` excludes 1 if it reaches 2 / alpha. */
 export function differenceEvidence(tallies: readonly Arms<Outcomes>[]): number {
-  return Math.max(...[tallies, exchange(tallies)].map((each) => ratioEvidence(each, 1, smallRatios)))
+  return Math.max(...[tallies, swapArms(tallies)].map((each) => ratioEvidence(each, 1, smallRatios)))
 }
 
-export function exchange(tallies: readonly Arms<Outcomes>[]): Arms<Outcomes>[] {
+export function swapArms(tallies: readonly Arms<Outcomes>[]): Arms<Outcomes>[] {
   return tallies.map(({ control, variation }) => ({ control: variation, variation: control }))
 }
 
@@ -84,7 +84,7 @@ export function ratioInterval(
   tallies: readonly Arms<Outcomes>[],
   alpha: number,
 ): { readonly low: number; readonly high: number } {
-  return { low: lowestRatio(tallies, alpha / 2), high: 1 / lowestRatio(exchange(tallies), alpha / 2) }
+  return { low: lowestRatio(tallies, alpha / 2), high: 1 / lowestRatio(swapArms(tallies), alpha / 2) }
 }
 
 /** The evidence decreases as the ratio grows, so the rejected ratios are those below a limit. */

@@ -31,8 +31,8 @@ export function thompsonWeights(arms: readonly Outcomes[], floor: number): numbe
   const shares = probabilityBest(arms).map((best) => weightSum * (floor + (1 - arms.length * floor) * best))
   const weights = shares.map(Math.floor)
   const left = weightSum - weights.reduce((sum, weight) => sum + weight, 0)
-  const remainderOf = (index: number) => (shares[index] as number) % 1
-  const byRemainder = [...weights.keys()].sort((a, b) => remainderOf(b) - remainderOf(a) || a - b)
+  const getRemainder = (index: number) => (shares[index] as number) % 1
+  const byRemainder = [...weights.keys()].sort((a, b) => getRemainder(b) - getRemainder(a) || a - b)
   for (const index of byRemainder.slice(0, left)) weights[index] = (weights[index] as number) + 1
   return weights
 }

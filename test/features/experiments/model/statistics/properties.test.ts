@@ -15,9 +15,9 @@ import {
 } from '../../../../../src/features/experiments/model/statistics/guard-evidence.ts'
 import {
   differenceEvidence,
-  exchange,
   ratioEvidence,
   ratioInterval,
+  swapArms,
 } from '../../../../../src/features/experiments/model/statistics/ratio-evidence.ts'
 import { sampleRatio } from '../../../../../src/features/experiments/model/statistics/sample-ratio.ts'
 import { lnGamma } from '../../../../../src/features/experiments/model/statistics/special-functions.ts'
@@ -131,7 +131,7 @@ test('the interval of a ratio turns round when the variations are exchanged, and
   fc.assert(
     fc.property(tallies, (all) => {
       const { low, high } = ratioInterval(all, 0.05)
-      const back = ratioInterval(exchange(all), 0.05)
+      const back = ratioInterval(swapArms(all), 0.05)
       // Otherwise the ratio has changed between the tallies.
       fc.pre(low <= high)
       expectClose(low, 1 / back.high, 1e-6)
