@@ -2,7 +2,7 @@ import { seededRandom } from '../../src/base/random.ts'
 import { provideAllLibraries } from '../../src/evaluation/compile/all-libraries.ts'
 import type { Condition, FlagDefinition, SegmentDefinition } from '../../src/evaluation/model/model.ts'
 import { rolloutAlgorithms } from '../../src/evaluation/model/names.ts'
-import { portableFlag } from '../../src/formats/portable/portable-definitions.ts'
+import { toPortableFlag } from '../../src/formats/portable/portable-definitions.ts'
 import { LocalRuleset } from '../../src/sdk/ruleset/local-ruleset.ts'
 import { attributeValues, type OwnOperator, operands, times } from './edge-cases.ts'
 import { type Context, flagWith, Generator } from './generator.ts'
@@ -66,7 +66,7 @@ export function* suites(seed: number, evaluationsMin: number): Iterable<Suite> {
 function importedSuite(name: string, conditions: readonly Condition[], contexts: readonly Context[]): Suite {
   const flags = conditions.map((condition, index) => flagIf(`imported-${index}`, condition))
   const inputs = contexts.map((context) => ({ context, nowMs: 0 }))
-  return { ...suiteOf(name, { flags }, inputs), flags: flags.map(portableFlag) }
+  return { ...suiteOf(name, { flags }, inputs), flags: flags.map(toPortableFlag) }
 }
 
 /** Operators whose values have a syntax get one condition for each value. */

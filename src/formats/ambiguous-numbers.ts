@@ -1,7 +1,7 @@
 import type { Warning } from '../authoring/warnings/warning.ts'
 import { isObject } from '../base/is-object.ts'
 import { joinPath } from '../evaluation/model/values/well-formed.ts'
-import { wholeDocument } from './combine-documents.ts'
+import { wrapInDocument } from './combine-documents.ts'
 
 /*
  * In a variation or in metadata, nothing shows whether `01067` is a number or a postal code, and releases have read it
@@ -22,8 +22,8 @@ type Properties = Record<string, unknown>
 
 /** Returns the values that are numbers in one parse of a document and strings in the other. */
 export function compareReadings(asNumbers: unknown, asTexts: unknown): AmbiguousNumber[] {
-  const others = flagsIn(asTexts)
-  return flagsIn(asNumbers).flatMap((flag, index) => {
+  const others = listFlags(asTexts)
+  return listFlags(asNumbers).flatMap((flag, index) => {
     if (!isObject(flag) || typeof flag.key !== 'string') return []
     const place = { key: flag.key, namespace: typeof flag.namespace === 'string' ? flag.namespace : undefined }
     const sections = flag.type === 'number' ? ['metadata'] : ['variations', 'metadata']
@@ -48,7 +48,7 @@ export function keepStoredForms(
   storedFlag: (number: AmbiguousNumber) => object | undefined,
 ): Warning[] {
   if (numbers.length === 0) return []
-  const byKey = Map.groupBy(flagsIn(document).filter(isObject), ({ key }) => key)
+  const byKey = Map.groupBy(listFlags(document).filter(isObject), ({ key }) => key)
   return numbers.map((number) => {
     const { key, namespace, path, text } = number
     const flag = byKey.get(key)?.find((one) => (one.namespace ?? undefined) === namespace)
@@ -65,8 +65,8 @@ export function keepStoredForms(
   })
 }
 
-function flagsIn(document: unknown): readonly unknown[] {
-  const flags = valueAt(wholeDocument(document), ['flags'])
+function listFlags(document: unknown): readonly unknown[] {
+  const flags = valueAt(wrapInDocument(document), ['flags'])
   return Array.isArray(flags) ? flags : []
 }
 

@@ -17,7 +17,7 @@ import { sameJson } from '../evaluation/model/values/same-json.ts'
 import type { ExportSource } from './export-source.ts'
 import { allOf, always, anyOf, never } from './join-conditions.ts'
 import { overrideCases, overrideLevels } from './override-cases.ts'
-import { expandSegment, wholeSegment } from './whole-segment.ts'
+import { assembleSegment, expandSegment } from './whole-segment.ts'
 
 /** Returns why a format cannot express the flag with this targeting, or undefined if it can. */
 type FindProblem = (targeting: Targeting) => string | undefined
@@ -131,7 +131,7 @@ class Approximation {
       const not = this.#bound(condition.not, bound === 'certain' ? 'possible' : 'certain')
       return not === always ? never : not === never ? always : { not }
     }
-    const segment = 'segment' in condition && wholeSegment(condition.segment, this.#source.segment)
+    const segment = 'segment' in condition && assembleSegment(condition.segment, this.#source.segment)
     if (!segment || (segment.included?.length ?? 0) + (segment.excluded?.length ?? 0) > copiedUsersMax) return unknown
     return this.#bound(expandSegment(segment), bound)
   }

@@ -1,7 +1,7 @@
 import { isObject } from '../base/is-object.ts'
 import { mapInSteps, type Steps } from '../base/pauses/steps.ts'
 import { detectFormat } from './detect-format.ts'
-import { flagdForm } from './json-logic/flagd-forms.ts'
+import { readFlagdForm } from './json-logic/flagd-forms.ts'
 
 /** What only segments have: a definition that stands alone is one by it. */
 const segmentProperties = ['if', 'included', 'excluded']
@@ -57,14 +57,14 @@ export function combineDocuments(documents: readonly unknown[]): unknown {
   if (formats.size > 1 || format === 'unleash' || format === 'launchdarkly')
     throw new Error(`it has ${present.length} separate documents: import one at a time`)
   if (format === 'flagd') {
-    const specs = present.map((document) => flagdForm(document).document as Record<string, unknown>)
+    const specs = present.map((document) => readFlagdForm(document).document as Record<string, unknown>)
     return {
       flags: joined(specs.map(flagsWithMetadata)),
       $evaluators: joined(specs.map((spec) => spec.$evaluators)),
     }
   }
   if (format === 'goff') return joined(present)
-  const lists = present.map(definitionsIn)
+  const lists = present.map(extractDefinitions)
   return { flags: lists.flatMap(({ flags }) => flags), segments: lists.flatMap(({ segments }) => segments) }
 }
 
@@ -87,7 +87,7 @@ function joined(maps: readonly unknown[]): Record<string, unknown> {
 }
 
 /** Extracts the flags and segments from a document, a list of flags or a single definition. */
-function definitionsIn(document: unknown): { readonly flags: unknown[]; readonly segments: unknown[] } {
+function extractDefinitions(document: unknown): { readonly flags: unknown[]; readonly segments: unknown[] } {
   if (Array.isArray(document)) return { flags: document, segments: [] }
   const { flags = [], segments = [], key } = document as Record<string, unknown>
   if (key === undefined) return { flags: [flags].flat(), segments: [segments].flat() }
@@ -96,9 +96,9 @@ function definitionsIn(document: unknown): { readonly flags: unknown[]; readonly
 }
 
 /** Wraps a list of flags or a single definition in a document. Anything else is returned unchanged. */
-export function wholeDocument(document: unknown): unknown {
+export function wrapInDocument(document: unknown): unknown {
   const isList = Array.isArray(document) && document.length > 0 && document.every(isObject)
-  return isList || (isObject(document) && 'key' in document) ? definitionsIn(document) : document
+  return isList || (isObject(document) && 'key' in document) ? extractDefinitions(document) : document
 }
 
 /** Removes `$schema`, and YAML keys without a value (`description:`). */

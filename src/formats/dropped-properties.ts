@@ -15,7 +15,11 @@ const namesMax = 100
  * Returns a warning that names the properties of `sent` that its schema has removed from `read`, each with its first
  * path. Omits empty ones, which servers write for settings that are not in use.
  */
-export function droppedProperties(sent: unknown, read: unknown, pathOf: (path: string) => string): Warning[] {
+export function describeDroppedProperties(
+  sent: unknown,
+  read: unknown,
+  toOriginalPath: (path: string) => string,
+): Warning[] {
   const dropped = new Map<string, { readonly path: string; times: number }>()
 
   function compare(whole: unknown, kept: unknown, at: () => string): void {
@@ -34,7 +38,7 @@ export function droppedProperties(sent: unknown, read: unknown, pathOf: (path: s
   function note(name: string, path: () => string): void {
     const known = dropped.get(name)
     if (known) known.times++
-    else if (dropped.size < namesMax) dropped.set(name, { path: pathOf(path()), times: 1 })
+    else if (dropped.size < namesMax) dropped.set(name, { path: toOriginalPath(path()), times: 1 })
   }
 
   compare(sent, read, () => '')

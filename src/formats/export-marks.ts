@@ -11,9 +11,9 @@ export function withMarks(yaml: string): string {
 }
 
 /** Returns why an export is incomplete. Accepts files without a first mark, such as those of earlier releases. */
-export function findCut(text: string): string | undefined {
+export function detectTruncation(text: string): string | undefined {
   if (!text.includes(startMark)) return undefined
-  const lines = linesOf(text)
+  const lines = splitLines(text)
   const count = (mark: string) => lines.filter((line) => line === mark).length
   if (count(startMark) <= count(endMark) + countWithoutSegments(lines)) return undefined
   return `is incomplete: its last line "${endMark}" is missing. Export it again. If it has all flags, remove its first line`
@@ -21,7 +21,7 @@ export function findCut(text: string): string | undefined {
 
 /** True for an export that ends with its last flag. A script has removed its segments, or it was cut there. */
 export function lacksSegments(text: string): boolean {
-  return text.includes(startMark) && countWithoutSegments(linesOf(text)) > 0
+  return text.includes(startMark) && countWithoutSegments(splitLines(text)) > 0
 }
 
 /** The warning for an export that ends before its segments. */
@@ -35,6 +35,6 @@ function countWithoutSegments(lines: readonly string[]): number {
   return lines.filter((line, index) => line === flagsEndMark && isEnd(lines[index + 1])).length
 }
 
-function linesOf(text: string): readonly string[] {
+function splitLines(text: string): readonly string[] {
   return text.split(/[\r\n]/).flatMap((line) => line.trim() || [])
 }

@@ -4,7 +4,7 @@ import type { Rollout } from '../evaluation/model/model.ts'
 export class Inexpressible extends Error {}
 
 /** Returns the attribute that identifies subjects. Throws Inexpressible for several, which only Flags supports. */
-export function oneAttribute(bucketBy: Rollout['bucketBy']): string | undefined {
+export function requireSingleAttribute(bucketBy: Rollout['bucketBy']): string | undefined {
   if (typeof bucketBy !== 'object') return bucketBy
   throw new Inexpressible(`its percentages identify users by the first of ${bucketBy.join(', ')}`)
 }

@@ -11,7 +11,7 @@ interface LeftOut<Result> {
   /** The keys of the items that were left out. */
   readonly keys: readonly string[]
   /** Maps a path in the parsed result to its path in the submitted document. */
-  readonly pathOf: (path: string) => string
+  readonly toOriginalPath: (path: string) => string
 }
 
 /**
@@ -24,22 +24,22 @@ export function withoutMalformed<Result>(
   isMap: boolean,
 ): LeftOut<Result> {
   try {
-    return { result: read(body), skipped: [], keys: [], pathOf: (path) => path }
+    return { result: read(body), skipped: [], keys: [], toOriginalPath: (path) => path }
   } catch (error) {
     if (!(error instanceof FlagsError) || error.faults.length === 0) throw error
-    const items = error.faults.map(({ path }) => itemAt(stepsOf(path), isMap))
+    const items = error.faults.map(({ path }) => itemAt(splitPath(path), isMap))
     const left = items.reduce<unknown>((rest, item) => {
       if (!item) throw error
       return without(rest, item)
     }, structuredClone(body))
     // Reading finds issues in the shape only after all issues in the JSON are gone.
     const rest = withoutMalformed(compact(left), read, isMap)
-    const pathOf = (path: string) => placeBefore(path, left, isMap)
+    const toOriginalPath = (path: string) => placeBefore(path, left, isMap)
     return {
       result: rest.result,
       keys: [...new Set(items.flatMap((item) => keyAt(body, item))), ...rest.keys],
-      skipped: [...error.faults, ...rest.skipped.map((issue) => ({ ...issue, path: pathOf(issue.path) }))],
-      pathOf: (path) => pathOf(rest.pathOf(path)),
+      skipped: [...error.faults, ...rest.skipped.map((issue) => ({ ...issue, path: toOriginalPath(issue.path) }))],
+      toOriginalPath: (path) => toOriginalPath(rest.toOriginalPath(path)),
     }
   }
 }
@@ -56,7 +56,7 @@ function keyAt(body: unknown, steps: Steps = []): string[] {
 }
 
 /** Splits a path from `joinPath` into property names and list indexes. */
-export function stepsOf(path: string): Steps {
+export function splitPath(path: string): Steps {
   const steps: (string | number)[] = []
   for (let rest = path; ; ) {
     // Anchored, so that each character is read once.
@@ -92,7 +92,7 @@ function compact(value: unknown): unknown {
 }
 
 function placeBefore(path: string, left: unknown, isMap: boolean): string {
-  const item = itemAt(stepsOf(path), isMap)
+  const item = itemAt(splitPath(path), isMap)
   const place = item?.at(-1)
   const list = item?.slice(0, -1).reduce<unknown>((at, step) => (at as Record<string | number, unknown>)[step], left)
   if (typeof place !== 'number' || !Array.isArray(list)) return path

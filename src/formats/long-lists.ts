@@ -29,8 +29,8 @@ export function moveLongLists(document: TranslatedDocument): TranslatedDocument 
         const known = moved.get(text)
         if (known !== undefined) return { segment: known }
         let number = 1
-        while (keys.has(keyOf(flag, number))) number++
-        const key = keyOf(flag, number)
+        while (keys.has(buildSegmentKey(flag, number))) number++
+        const key = buildSegmentKey(flag, number)
         moved.set(text, key)
         keys.add(key)
         segments.push({ origin: flag.origin, definition: { key, if: comparison } })
@@ -43,7 +43,7 @@ export function moveLongLists(document: TranslatedDocument): TranslatedDocument 
 }
 
 /** Keys of segments allow fewer characters than those of flags. */
-function keyOf({ definition }: Translated, number: number): string {
+function buildSegmentKey({ definition }: Translated, number: number): string {
   const key = String(definition.key)
   const name = keySchema.safeParse(key).success ? key.slice(0, 110) : murmur32(key).toString(16)
   return `${name}-list-${number}`

@@ -2,12 +2,12 @@ import { readYaml } from '../evaluation/model/values/read-yaml.ts'
 import { type AmbiguousNumber, compareReadings } from './ambiguous-numbers.ts'
 import { unwrapResources } from './combine-documents.ts'
 import { withoutAnchors } from './detect-format.ts'
-import { findCut } from './export-marks.ts'
+import { detectTruncation } from './export-marks.ts'
 
 /** Parses all documents in a YAML string, including those nested in Kubernetes resources. Throws if it is invalid. */
 export function readDocuments(text: string, options: { readonly keepsZeros?: boolean } = {}): unknown[] {
   const read = (part: string) => {
-    const cut = findCut(part)
+    const cut = detectTruncation(part)
     if (cut) throw new Error(`the document ${cut}`)
     return readYaml(part, withoutAnchors, options)
   }

@@ -6,7 +6,7 @@ import { jsonDepthMax } from '../base/limits.ts'
 import type { FileCoverage } from '../evaluation/model/flag-properties.ts'
 import { toShapeIssues } from '../evaluation/model/values/shape-issues.ts'
 import { listIllFormedParts } from '../evaluation/model/values/well-formed.ts'
-import { droppedProperties } from './dropped-properties.ts'
+import { describeDroppedProperties } from './dropped-properties.ts'
 
 /** A translated flag or segment, not yet validated. */
 export interface Translated {
@@ -32,7 +32,7 @@ export type Importers = { readonly [Name in DocumentFormat]?: (body: unknown) =>
 /** A description of the expected structure, and the mapping of paths to the original document. */
 export interface Expected {
   readonly kind: string
-  readonly pathOf?: (path: string) => string
+  readonly toOriginalPath?: (path: string) => string
   /** Receives a warning about the properties that the schema does not have. */
   readonly warnings: Warning[]
 }
@@ -41,17 +41,17 @@ export interface Expected {
 export function readVendor<Schema extends z.ZodType>(
   schema: Schema,
   body: unknown,
-  { kind, pathOf = (path) => path, warnings }: Expected,
+  { kind, toOriginalPath = (path) => path, warnings }: Expected,
 ): z.infer<Schema> {
   // All of them, so that an import can skip the flags that have one.
   const illFormed = [...listIllFormedParts(body, jsonDepthMax)]
   const result = illFormed.length > 0 ? undefined : schema.safeParse(body)
   if (result?.success) {
-    warnings.push(...droppedProperties(body, result.data, pathOf))
+    warnings.push(...describeDroppedProperties(body, result.data, toOriginalPath))
     return result.data
   }
   const found = result ? toShapeIssues(result.error) : illFormed
-  const faults = found.map(({ path, message }) => ({ path: pathOf(path), message }))
+  const faults = found.map(({ path, message }) => ({ path: toOriginalPath(path), message }))
   throw new FlagsError('MALFORMED', `This is not ${kind}; nothing was imported. Correct it, and import it again.`, {
     faults,
   })

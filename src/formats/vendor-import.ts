@@ -35,7 +35,7 @@ interface HowToImport {
  * INVALID with the original path of each issue. With `skipInvalid`, only a wrong overall structure is an error. Yields
  * after each flag, so that long imports can pause.
  */
-export function* vendorSteps(
+export function* importVendorDocument(
   importers: Importers,
   format: VendorFormat,
   body: unknown,
@@ -49,58 +49,58 @@ export function* vendorSteps(
     result: translated,
     skipped,
     keys: leftOut,
-    pathOf,
+    toOriginalPath,
   } = skipInvalid
     ? withoutMalformed(body, read, format === 'goff')
-    : { result: read(body), skipped: [], keys: [], pathOf: (path: string) => path }
-  const wellFormed = soundOf(translated, translated.faults)
+    : { result: read(body), skipped: [], keys: [], toOriginalPath: (path: string) => path }
+  const wellFormed = keepValid(translated, translated.faults)
   const found = [...translated.faults]
   for (const flag of wellFormed.flags) {
-    found.push(...issuesOf(flag, namespace, parseFlag))
+    found.push(...validateTranslated(flag, namespace, parseFlag))
     yield
   }
   for (const segment of wellFormed.segments) {
-    found.push(...issuesOf(segment, namespace, parseSegment))
+    found.push(...validateTranslated(segment, namespace, parseSegment))
     yield
   }
   const issues = withoutRepeated(found)
   if (!skipInvalid) rejectIssues(issues)
-  const { flags, segments } = soundOf(wellFormed, issues)
+  const { flags, segments } = keepValid(wellFormed, issues)
   const inNamespace = ({ definition }: Translated) => ({ ...definition, namespace })
-  const originOf = ({ origin }: Translated) => pathOf(origin)
+  const locateOrigin = ({ origin }: Translated) => toOriginalPath(origin)
   return {
     document: { flags: flags.map(inNamespace), segments: segments.map(inNamespace) },
     coverage: translated.coverage,
-    origins: { flags: flags.map(originOf), segments: segments.map(originOf) },
-    skipped: [...skipped, ...issues.map((issue) => ({ ...issue, path: pathOf(issue.path) }))],
-    skippedKeys: [...leftOut, ...keysOf(translated).difference(keysOf({ flags, segments }))],
-    warnings: (translated.warnings ?? []).map((warning) => ({ ...warning, path: pathOf(warning.path) })),
+    origins: { flags: flags.map(locateOrigin), segments: segments.map(locateOrigin) },
+    skipped: [...skipped, ...issues.map((issue) => ({ ...issue, path: toOriginalPath(issue.path) }))],
+    skippedKeys: [...leftOut, ...collectKeys(translated).difference(collectKeys({ flags, segments }))],
+    warnings: (translated.warnings ?? []).map((warning) => ({ ...warning, path: toOriginalPath(warning.path) })),
   }
 }
 
-function keysOf({ flags, segments }: Pick<TranslatedDocument, 'flags' | 'segments'>): Set<string> {
+function collectKeys({ flags, segments }: Pick<TranslatedDocument, 'flags' | 'segments'>): Set<string> {
   return new Set([...flags, ...segments].map(({ definition }) => String(definition.key)))
 }
 
 /** Returns the resources without issues. */
-function soundOf(
+function keepValid(
   { flags, segments }: Pick<TranslatedDocument, 'flags' | 'segments'>,
   issues: readonly InputIssue[],
 ): Pick<TranslatedDocument, 'flags' | 'segments'> {
   if (issues.length === 0) return { flags, segments }
-  const faulty = new Set(issues.flatMap(({ path }) => [...beginningsOf(path)]))
+  const faulty = new Set(issues.flatMap(({ path }) => [...listPathPrefixes(path)]))
   const isSound = ({ origin }: Translated) => !faulty.has(origin)
   return { flags: flags.filter(isSound), segments: segments.filter(isSound) }
 }
 
 /** Yields the path and each of its parents. */
-function* beginningsOf(path: string): Iterable<string> {
+function* listPathPrefixes(path: string): Iterable<string> {
   yield path
   for (let at = 0; at < path.length; at++) if (path[at] === '.' || path[at] === '[') yield path.slice(0, at)
 }
 
 /** Checked here, because later errors would name paths in the translated document, which users have never seen. */
-function issuesOf(
+function validateTranslated(
   { origin, definition }: Translated,
   namespace: string,
   parse: (namespace: string, body: unknown) => unknown,

@@ -13,7 +13,7 @@ const joined = new WeakMap<
  * Returns a segment with the users of its parts, because formats limit the number of conditions. The result is the same
  * object until the segment or a part changes.
  */
-export function wholeSegment(key: string, find: FindSegment): SegmentDefinition | undefined {
+export function assembleSegment(key: string, find: FindSegment): SegmentDefinition | undefined {
   const segment = find(key)
   const parts = segment ? readPartKeys(segment).map(find) : []
   const isList = (part?: SegmentDefinition) => part !== undefined && !part.if && !part.excluded

@@ -9,7 +9,7 @@ import {
   launchDarklyOperatorNames,
   unleashOperatorNames,
 } from '../../src/evaluation/model/operator-names.ts'
-import { portableFlag } from '../../src/formats/portable/portable-definitions.ts'
+import { toPortableFlag } from '../../src/formats/portable/portable-definitions.ts'
 import { LocalRuleset } from '../../src/sdk/ruleset/local-ruleset.ts'
 import { heavy } from '../support/heavy.ts'
 
@@ -80,7 +80,7 @@ function differencesFor(value: Json): string[] {
     const expected = resultsOf(flag)
     // Nodes store no invalid rules.
     if (expected.includes('PARSE_ERROR')) return []
-    const index = resultsOf(portableFlag(flag)).findIndex((result, at) => result !== expected[at])
+    const index = resultsOf(toPortableFlag(flag)).findIndex((result, at) => result !== expected[at])
     return index < 0 ? [] : [JSON.stringify([flag.rules, contexts[index], expected[index]])]
   })
 }
@@ -118,5 +118,5 @@ test.each([
     if: [{ in: ['@example.com', { var: 'email' }] }, 'on', { if: [{ '===': [{ var: 'beta' }, true] }, 'off'] }],
   }),
 ])('an ordinary comparison never needs a node: $rules', (flag) => {
-  expect(JSON.stringify(portableFlag(flag))).not.toMatch(/jsonLogic|goff:/)
+  expect(JSON.stringify(toPortableFlag(flag))).not.toMatch(/jsonLogic|goff:/)
 })

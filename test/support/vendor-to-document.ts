@@ -1,7 +1,7 @@
 import { runAtOnce } from '../../src/base/pauses/steps.ts'
 import { importers } from '../../src/features/importers.ts'
 import type { VendorFormat } from '../../src/formats/vendor-import.ts'
-import { vendorSteps } from '../../src/formats/vendor-import.ts'
+import { importVendorDocument } from '../../src/formats/vendor-import.ts'
 
 /** Translates a document of another server with the importers of all features. */
 export function vendorToDocument(
@@ -10,5 +10,5 @@ export function vendorToDocument(
   namespace: string,
   options?: { skipInvalid?: boolean },
 ) {
-  return runAtOnce(vendorSteps(importers, format, body, namespace, options))
+  return runAtOnce(importVendorDocument(importers, format, body, namespace, options))
 }

@@ -4,7 +4,7 @@ import { FlagsError, type InputIssue } from '../../base/errors.ts'
 import { runAtOnce } from '../../base/pauses/steps.ts'
 import { findLongNumber, parseDefinition } from '../../evaluation/model/values/whole-numbers.ts'
 import type { AmbiguousNumber } from '../../formats/ambiguous-numbers.ts'
-import { isCollection, wholeDocument, withoutOtherResources } from '../../formats/combine-documents.ts'
+import { isCollection, withoutOtherResources, wrapInDocument } from '../../formats/combine-documents.ts'
 import { detectFormat } from '../../formats/detect-format.ts'
 import { lacksSegments, lacksSegmentsWarning } from '../../formats/export-marks.ts'
 import { CommandError, RejectedError } from '../command-error.ts'
@@ -144,9 +144,9 @@ async function translated(part: unknown, { file, namespace, warn, lackingOffVari
   const format = detectFormat(part)
   if (format === 'flags') return part
   const { importers } = await import('../../features/importers.ts')
-  const { vendorSteps } = await import('../../formats/vendor-import.ts')
+  const { importVendorDocument } = await import('../../formats/vendor-import.ts')
   try {
-    const { document, coverage, warnings } = runAtOnce(vendorSteps(importers, format, part, namespace))
+    const { document, coverage, warnings } = runAtOnce(importVendorDocument(importers, format, part, namespace))
     for (const { path, message } of warnings) warn(`${path} ${message}`.trimStart())
     if (coverage.lacksOffVariation) for (const flag of document.flags) lackingOffVariation.add(flag)
     return document
@@ -159,7 +159,7 @@ async function translated(part: unknown, { file, namespace, warn, lackingOffVari
 /** Returns the definitions in a document, each with its section. Throws CommandError for other formats. */
 function withSections(part: unknown, file: string): [Section, unknown][] {
   if (part === null) return []
-  const document = (Array.isArray(part) ? { flags: part } : wholeDocument(part)) as Record<Section, unknown>
+  const document = (Array.isArray(part) ? { flags: part } : wrapInDocument(part)) as Record<Section, unknown>
   const sections = (['flags', 'segments'] as const).filter((section) => Array.isArray(document[section]))
   if (sections.length === 0) {
     const advice = 'other formats are for flags-mesh import'

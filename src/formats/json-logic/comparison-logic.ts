@@ -2,7 +2,7 @@ import { isObject } from '../../base/is-object.ts'
 import { toSemver } from '../../evaluation/compile/conditions/versions.ts'
 import type { Condition, Json, Operator } from '../../evaluation/model/model.ts'
 import { Inexpressible } from '../inexpressible.ts'
-import { attributeOf } from './attribute-of.ts'
+import { readVarAttribute } from './attribute-of.ts'
 
 /** Differences between the formats that use JsonLogic. */
 export interface Dialect {
@@ -60,7 +60,7 @@ export function some(conditions: readonly Json[]): Json {
 /** Returns the expression that reads an attribute. */
 export function variable(attribute: string): Json {
   const expression = { var: attribute }
-  if (attributeOf(expression) === attribute) return expression
+  if (readVarAttribute(expression) === attribute) return expression
   throw new Inexpressible(`it reads the attribute "${attribute}", whose name means a path there`)
 }
 

@@ -1,6 +1,6 @@
 import { isObject } from '../../base/is-object.ts'
 import type { Condition, Json, Operator } from '../../evaluation/model/model.ts'
-import { attributeOf } from './attribute-of.ts'
+import { readVarAttribute } from './attribute-of.ts'
 import { isNumeric, item, moduloLogic } from './comparison-logic.ts'
 import { isText } from './is-text.ts'
 
@@ -8,17 +8,17 @@ import { isText } from './is-text.ts'
  * Restores a condition from the JsonLogic of our exports, so that people can edit it. An import would otherwise reject
  * several comparisons, because their JsonLogic takes too many steps. Returns undefined for other expressions.
  */
-export function exportedComparison(operator: 'in' | 'some', operands: Json): Condition | undefined {
-  const [first, second] = pairOf(operands)
+export function restoreComparison(operator: 'in' | 'some', operands: Json): Condition | undefined {
+  const [first, second] = toPair(operands)
   const attribute = mergedAttribute(operator === 'in' ? second : first)
   if (attribute === undefined) return undefined
   if (operator === 'in') return typeof first === 'string' ? { attribute, op: 'in', values: [first] } : undefined
-  const [guard, holds] = pairOf(property(second, 'and'))
+  const [guard, holds] = toPair(property(second, 'and'))
   const comparison = isSame(guard, isNumeric)
     ? numericComparison(holds)
     : isSame(guard, isText(item))
       ? textComparison(holds)
-      : (anyText(textsOf(second)) ?? booleanComparison(second))
+      : (anyText(readTexts(second)) ?? booleanComparison(second))
   return comparison && { attribute, ...comparison }
 }
 
@@ -30,17 +30,17 @@ function anyText(values: readonly Json[] | undefined): Comparison | undefined {
 
 /** A boolean also matches the texts `true`, `True` and `TRUE`. */
 function booleanComparison(holds: Json | undefined): Comparison | undefined {
-  const [one, spellings] = pairOf(property(holds, 'or'))
-  const [value] = valuesOf(one, '===') ?? []
-  const isSpelled = textsOf(spellings)?.every((text) => String(text).toLowerCase() === String(value))
+  const [one, spellings] = toPair(property(holds, 'or'))
+  const [value] = readComparedValues(one, '===') ?? []
+  const isSpelled = readTexts(spellings)?.every((text) => String(text).toLowerCase() === String(value))
   return typeof value === 'boolean' && isSpelled ? { op: 'in', values: [value] } : undefined
 }
 
 function textComparison(holds: Json | undefined): Comparison | undefined {
-  const [part, text] = pairOf(property(holds, 'in'))
+  const [part, text] = toPair(property(holds, 'in'))
   if (typeof part === 'string' && isSame(text, item)) return { op: 'contains', values: [part] }
-  const [cut, affix] = pairOf(property(holds, '==='))
-  if (typeof affix !== 'string') return anyText(listOf(holds))
+  const [cut, affix] = toPair(property(holds, '==='))
+  if (typeof affix !== 'string') return anyText(readList(holds))
   if (isSame(cut, { substr: [item, 0, affix.length] })) return { op: 'startsWith', values: [affix] }
   return isSame(cut, { substr: [item, -affix.length] }) ? { op: 'endsWith', values: [affix] } : undefined
 }
@@ -55,14 +55,14 @@ const numericOperators: ReadonlyMap<string, Operator> = new Map([
 
 function numericComparison(holds: Json | undefined): Comparison | undefined {
   for (const [symbol, op] of numericOperators) {
-    const values = valuesOf(holds, symbol)
+    const values = readComparedValues(holds, symbol)
     if (values?.every((value) => typeof value === 'number')) return { op, values }
   }
-  const [from, to] = pairOf(property(holds, 'and'))
-  const range = [valuesOf(from, '>='), valuesOf(to, '<=')].flatMap((values) => values ?? [])
+  const [from, to] = toPair(property(holds, 'and'))
+  const range = [readComparedValues(from, '>='), readComparedValues(to, '<=')].flatMap((values) => values ?? [])
   if (range.length === 2) return { op: 'between', values: range }
-  const [left, remainder] = pairOf(property(holds, '=='))
-  const [, divisor] = pairOf(property(left, '%'))
+  const [left, remainder] = toPair(property(holds, '=='))
+  const [, divisor] = toPair(property(left, '%'))
   const isModulo = isSame(holds, moduloLogic(Number(divisor), Number(remainder)))
   return isModulo ? { op: 'modulo', values: [Number(divisor), Number(remainder)] } : undefined
 }
@@ -70,24 +70,24 @@ function numericComparison(holds: Json | undefined): Comparison | undefined {
 /** Returns the attribute in `{"merge": [{"var": attribute}]}`. */
 function mergedAttribute(expression: Json | undefined): string | undefined {
   const merged = property(expression, 'merge')
-  return attributeOf(Array.isArray(merged) && merged.length === 1 ? (merged[0] as Json) : undefined)
+  return readVarAttribute(Array.isArray(merged) && merged.length === 1 ? (merged[0] as Json) : undefined)
 }
 
 /** Returns the values with which an item is compared by one operator, also several times within `or`. */
-function valuesOf(expression: Json | undefined, operator: string): Json[] | undefined {
+function readComparedValues(expression: Json | undefined, operator: string): Json[] | undefined {
   const any = property(expression, 'or')
   const comparisons = Array.isArray(any) ? any : [expression as Json]
-  const pairs = comparisons.map((one) => pairOf(property(one, operator)))
+  const pairs = comparisons.map((one) => toPair(property(one, operator)))
   return pairs.every(([left]) => isSame(left, item)) ? pairs.map(([, value]) => value as Json) : undefined
 }
 
-function textsOf(holds: Json | undefined): readonly Json[] | undefined {
-  return valuesOf(holds, '===') ?? listOf(holds)
+function readTexts(holds: Json | undefined): readonly Json[] | undefined {
+  return readComparedValues(holds, '===') ?? readList(holds)
 }
 
 /** Returns the values in `{"in": [item, values]}`. */
-function listOf(expression: Json | undefined): readonly Json[] | undefined {
-  const [left, values] = pairOf(property(expression, 'in'))
+function readList(expression: Json | undefined): readonly Json[] | undefined {
+  const [left, values] = toPair(property(expression, 'in'))
   return isSame(left, item) && Array.isArray(values) && values.length > 0 ? values : undefined
 }
 
@@ -96,7 +96,7 @@ function property(expression: Json | undefined, name: string): Json | undefined 
   return isObject(expression) && Object.keys(expression).length === 1 ? (expression[name] as Json) : undefined
 }
 
-function pairOf(operands: Json | undefined): readonly Json[] {
+function toPair(operands: Json | undefined): readonly Json[] {
   return Array.isArray(operands) && operands.length === 2 ? operands : []
 }
 

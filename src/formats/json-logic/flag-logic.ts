@@ -17,7 +17,7 @@ import type { Variations } from '../../evaluation/model/without-subject.ts'
 import type { ExportSource } from '../export-source.ts'
 import { Inexpressible } from '../inexpressible.ts'
 import { overrideLevels } from '../override-cases.ts'
-import { wholeSegment } from '../whole-segment.ts'
+import { assembleSegment } from '../whole-segment.ts'
 import { anyItem, comparisonLogic, type Dialect, every, isOneOf, not, some, variable } from './comparison-logic.ts'
 
 /** What an export contains. */
@@ -138,7 +138,7 @@ export class FlagLogic {
   #segment(key: string): Json {
     const share = (condition: Json) =>
       typeof condition === 'object' ? (this.#dialect.share?.(key, condition) ?? condition) : condition
-    const segment = wholeSegment(key, this.#source.segment)
+    const segment = assembleSegment(key, this.#source.segment)
     if (!segment) throw new Inexpressible(`there is no segment "${key}"`)
     const { flags, segments } = collectSegmentReferences(segment)
     const name = `segment "${key}"`

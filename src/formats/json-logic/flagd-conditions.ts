@@ -1,7 +1,7 @@
 import { conditionDepthMax } from '../../base/limits.ts'
 import type { Condition, Json } from '../../evaluation/model/model.ts'
-import { attributeOf } from './attribute-of.ts'
-import { exportedComparison } from './exported-comparison.ts'
+import { readVarAttribute } from './attribute-of.ts'
+import { restoreComparison } from './exported-comparison.ts'
 
 /** Two operands of a JsonLogic operator. */
 type Pair = readonly [Json, Json]
@@ -11,7 +11,7 @@ type Pair = readonly [Json, Json]
  * they are equivalent, so that people can edit the rule, and keeps the expression otherwise. `{"==": [{"var": "plan"},
  * "pro"]}` stays, because JsonLogic compares a number with a text as numbers.
  */
-export function conditionOf(expression: Json, depth = 1): Condition {
+export function translateExpression(expression: Json, depth = 1): Condition {
   if (expression === true) return { all: [] }
   const kept = { jsonLogic: expression }
   if (typeof expression !== 'object' || expression === null || Array.isArray(expression)) return kept
@@ -24,8 +24,8 @@ const translations: Readonly<Record<string, (operands: Json, depth: number) => C
   and: (operands, depth) => several(operands, depth, (all) => ({ all })),
   or: (operands, depth) => several(operands, depth, (any) => ({ any })),
   '!': negation,
-  in: (operands) => membership(operands) ?? exportedComparison('in', operands),
-  some: (operands) => exportedComparison('some', operands),
+  in: (operands) => membership(operands) ?? restoreComparison('in', operands),
+  some: (operands) => restoreComparison('some', operands),
   '===': identity,
   '!==': (operands) => inverted(identity(operands)),
   '==': userIdentity,
@@ -36,14 +36,14 @@ const translations: Readonly<Record<string, (operands: Json, depth: number) => C
 
 function several(operands: Json, depth: number, join: (conditions: Condition[]) => Condition): Condition | undefined {
   if (!Array.isArray(operands) || operands.length === 0) return undefined
-  return join(operands.map((operand) => conditionOf(operand, depth + 1)))
+  return join(operands.map((operand) => translateExpression(operand, depth + 1)))
 }
 
 /** Only for expressions that return a boolean, because JsonLogic negates lists by their content. */
 function negation(operands: Json, depth: number): Condition | undefined {
   const operand = Array.isArray(operands) && operands.length === 1 ? (operands[0] as Json) : operands
   if (typeof operand !== 'object' || operand === null || Array.isArray(operand)) return undefined
-  const not = conditionOf(operand, depth + 1)
+  const not = translateExpression(operand, depth + 1)
   return isOurs(not) ? { not } : undefined
 }
 
@@ -55,23 +55,23 @@ function isOurs(condition: Condition): boolean {
 }
 
 function membership(operands: Json): Condition | undefined {
-  const [item, list] = pairOf(operands) ?? []
-  const attribute = attributeOf(item)
+  const [item, list] = toPair(operands) ?? []
+  const attribute = readVarAttribute(item)
   if (attribute === undefined || !Array.isArray(list) || list.length === 0 || !list.every(isScalar)) return undefined
   return { attribute, op: 'flagd:in', values: list }
 }
 
 function identity(operands: Json): Condition | undefined {
-  const [one, other] = pairOf(operands) ?? []
-  const value = attributeOf(one) === undefined ? one : other
-  const attribute = attributeOf(one) ?? attributeOf(other)
+  const [one, other] = toPair(operands) ?? []
+  const value = readVarAttribute(one) === undefined ? one : other
+  const attribute = readVarAttribute(one) ?? readVarAttribute(other)
   return attribute !== undefined && isScalar(value) ? { attribute, op: 'flagd:in', values: [value] } : undefined
 }
 
 /** `==` compares two texts as `===` does, and user ids are texts. */
 function userIdentity(operands: Json): Condition | undefined {
-  const pair = pairOf(operands) ?? []
-  const isUser = pair.some((operand) => attributeOf(operand) === 'targetingKey')
+  const pair = toPair(operands) ?? []
+  const isUser = pair.some((operand) => readVarAttribute(operand) === 'targetingKey')
   return isUser && pair.some((operand) => typeof operand === 'string') ? identity(operands) : undefined
 }
 
@@ -80,12 +80,12 @@ function inverted(condition: Condition | undefined): Condition | undefined {
 }
 
 function affix(operands: Json, op: 'flagd:starts_with' | 'flagd:ends_with'): Condition | undefined {
-  const [text, part] = pairOf(operands) ?? []
-  const attribute = attributeOf(text)
+  const [text, part] = toPair(operands) ?? []
+  const attribute = readVarAttribute(text)
   return attribute !== undefined && typeof part === 'string' ? { attribute, op, values: [part] } : undefined
 }
 
-function pairOf(operands: Json): Pair | undefined {
+function toPair(operands: Json): Pair | undefined {
   return Array.isArray(operands) && operands.length === 2 ? (operands as unknown as Pair) : undefined
 }
 

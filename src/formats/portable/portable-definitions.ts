@@ -1,7 +1,7 @@
 import type { Condition, FlagDefinition, Json, Rule, SegmentDefinition } from '../../evaluation/model/model.ts'
 import { always } from '../join-conditions.ts'
 import { and, not, or, unknown } from './rewrite.ts'
-import { operationOf, rewriteJsonLogic } from './rewrite-json-logic.ts'
+import { parseOperation, rewriteJsonLogic } from './rewrite-json-logic.ts'
 import { rewriteOperator } from './rewrite-operator.ts'
 
 /*
@@ -12,11 +12,11 @@ import { rewriteOperator } from './rewrite-operator.ts'
 /** Each branch repeats the conditions above it, so an expression with more branches stays as it is. */
 const branchesMax = 32
 
-export function portableFlag<Flag extends Pick<FlagDefinition, 'rules' | 'variations'>>(flag: Flag): Flag {
+export function toPortableFlag<Flag extends Pick<FlagDefinition, 'rules' | 'variations'>>(flag: Flag): Flag {
   if (!flag.rules) return flag
   const rules = flag.rules.flatMap((rule): Rule[] => {
     const condition = portableCondition(rule.if)
-    const branches = 'jsonLogic' in rule.serve ? branchesOf(rule.serve.jsonLogic, flag.variations) : undefined
+    const branches = 'jsonLogic' in rule.serve ? expressionToRules(rule.serve.jsonLogic, flag.variations) : undefined
     if (!branches || branches.length > branchesMax) return [{ ...rule, if: condition }]
     return branches.map((branch) => ({ ...rule, ...branch, if: and(condition, branch.if) }))
   })
@@ -25,7 +25,7 @@ export function portableFlag<Flag extends Pick<FlagDefinition, 'rules' | 'variat
   return { ...flag, rules: rules.slice(0, Math.max(1, last + 1)) }
 }
 
-export function portableSegment<Segment extends Pick<SegmentDefinition, 'if'>>(segment: Segment): Segment {
+export function toPortableSegment<Segment extends Pick<SegmentDefinition, 'if'>>(segment: Segment): Segment {
   return segment.if ? { ...segment, if: portableCondition(segment.if) } : segment
 }
 
@@ -50,22 +50,22 @@ function withTextForm(condition: Condition): Condition & { readonly asText?: Con
 }
 
 /** Turns an expression that selects a variation into rules, the last of which matches every context. */
-function branchesOf(expression: Json, variations: FlagDefinition['variations']): Rule[] {
+function expressionToRules(expression: Json, variations: FlagDefinition['variations']): Rule[] {
   if (typeof expression !== 'object' && Object.hasOwn(variations, String(expression)))
     return [{ if: always, serve: { variation: String(expression) } }]
-  const [operator, operands] = operationOf(isBoolean(expression) ? { if: [expression, true, false] } : expression)
+  const [operator, operands] = parseOperation(isBoolean(expression) ? { if: [expression, true, false] } : expression)
   const [test = null, result, ...rest] = operands
   if (operator !== 'if' || result === undefined || rest.length > 2 * branchesMax)
     return [{ if: always, serve: { jsonLogic: expression } }]
   const condition = portableCondition({ jsonLogic: test })
   return [
-    ...branchesOf(result, variations).map((branch) => ({ ...branch, if: and(condition, branch.if) })),
-    ...branchesOf(rest.length > 1 ? { if: rest } : (rest[0] ?? null), variations),
+    ...expressionToRules(result, variations).map((branch) => ({ ...branch, if: and(condition, branch.if) })),
+    ...expressionToRules(rest.length > 1 ? { if: rest } : (rest[0] ?? null), variations),
   ]
 }
 
 function isBoolean(expression: Json): boolean {
-  const [operator, operands] = operationOf(expression)
+  const [operator, operands] = parseOperation(expression)
   if (operator === 'and' || operator === 'or') return operands.length > 0 && operands.every(isBoolean)
   return /^([!<=>]{1,3}|in)$/.test(operator)
 }

@@ -4,11 +4,21 @@ import { requireLibrary } from '../../evaluation/compile/libraries.ts'
 import { parseLenientVersion } from '../../evaluation/compile/vendors/flagd-operators.ts'
 import type { Condition, Json, Operator } from '../../evaluation/model/model.ts'
 import { always, never } from '../join-conditions.ts'
-import { attributeOf } from '../json-logic/attribute-of.ts'
-import { type Attribute, and, attributeNamed, exactly, negated, not, or, type Rewrite, unknown } from './rewrite.ts'
+import { readVarAttribute } from '../json-logic/attribute-of.ts'
+import {
+  type Attribute,
+  and,
+  createConditionBuilders,
+  exactly,
+  negate,
+  not,
+  or,
+  type Rewrite,
+  unknown,
+} from './rewrite.ts'
 
 /** Returns the operator and operands of an expression. The operator is empty for a constant. */
-export function operationOf(expression: Json | undefined): [string, Json[]] {
+export function parseOperation(expression: Json | undefined): [string, Json[]] {
   const [only, other] = isObject(expression) ? Object.entries(expression) : []
   if (!only || other) return ['', []]
   const [operator, operands] = only
@@ -20,15 +30,15 @@ export function operationOf(expression: Json | undefined): [string, Json[]] {
 
 /** Rewrites whether an expression is truthy, if it only compares attributes with constants. */
 export function rewriteJsonLogic(expression: Json): Rewrite {
-  const [operator, operands] = operationOf(expression)
+  const [operator, operands] = parseOperation(expression)
   const [first = null, second = null, third = null] = operands
   if (typeof expression === 'boolean') return exactly(expression ? always : never)
   if ((operator === 'and' || operator === 'or') && operands.length > 0)
     return combine(operator === 'and' ? and : or, operands.map(rewriteJsonLogic))
-  if (operator === '!' && operands.length === 1) return negated(rewriteJsonLogic(first))
+  if (operator === '!' && operands.length === 1) return negate(rewriteJsonLogic(first))
   if (operator === '!!' && operands.length === 1) return rewriteJsonLogic(first)
   if ((operator === '!=' || operator === '!==') && operands.length === 2)
-    return negated(rewriteJsonLogic({ [operator.replace('!', '=')]: operands }))
+    return negate(rewriteJsonLogic({ [operator.replace('!', '=')]: operands }))
   if (operator === 'var') return onVariable(expression, expression, isTruthy)
   if (operator === 'missing') return combine(or, operands.map(isAbsent))
   if (operator === 'missing_some' && Array.isArray(second) && second.length > 0) {
@@ -36,7 +46,7 @@ export function rewriteJsonLogic(expression: Json): Rewrite {
     if (first === second.length) return combine(or, second.map(isAbsent))
   }
   if (operands.length === 2) {
-    const isSwapped = operationOf(second)[0] === 'var'
+    const isSwapped = parseOperation(second)[0] === 'var'
     const [variable, value] = isSwapped ? [second, first] : [first, second]
     if (!isConstant(value)) return unknown
     if (operator === '==' && value === null)
@@ -71,12 +81,13 @@ function isConstant(operand: Json): boolean {
 
 /** `compare` handles an attribute that is present, and must not match a missing one, for which the engine decides. */
 function onVariable(expression: Json, variable: Json, compare: (actual: Attribute) => Rewrite): Rewrite {
-  const [operator, [path, fallback = null]] = operationOf(variable)
+  const [operator, [path, fallback = null]] = parseOperation(variable)
   if (operator !== 'var' || typeof path !== 'string' || !isConstant(fallback)) return unknown
   const steps = path.split('.')
   // JsonLogic also reads the items and length of lists and strings, and we read a numeric `targetingKey` as a string.
-  if (!steps.every((step) => attributeOf({ var: step })) || /\.(\d|length\b|targetingKey)/.test(path)) return unknown
-  const actual = attributeNamed(steps.at(-1) as string)
+  if (!steps.every((step) => readVarAttribute({ var: step })) || /\.(\d|length\b|targetingKey)/.test(path))
+    return unknown
+  const actual = createConditionBuilders(steps.at(-1) as string)
   const present = compare(actual)
   const ifMissing = present.known === never ? undefined : resultsIfMissing(expression, steps)
   if (ifMissing === undefined) return unknown
@@ -85,7 +96,7 @@ function onVariable(expression: Json, variable: Json, compare: (actual: Attribut
     steps
       .slice(0, -1)
       .reduceRight(
-        (part, some) => (part === never ? never : and(attributeNamed(some).is('object'), { some, if: part })),
+        (part, some) => (part === never ? never : and(createConditionBuilders(some).is('object'), { some, if: part })),
         inner,
       )
   const withinOrMissing = (inner: Condition) => not(within(not(or(inner, actual.isMissing))))

@@ -5,7 +5,7 @@ import { toInstant, toVersion } from '../../evaluation/compile/vendors/launchdar
 import { compilePattern, trimValues } from '../../evaluation/compile/vendors/unleash-operators.ts'
 import type { Condition, Json, Operator } from '../../evaluation/model/model.ts'
 import { never } from '../join-conditions.ts'
-import { type Attribute, and, attributeNamed, exactly, not, or, type Rewrite, unknown } from './rewrite.ts'
+import { type Attribute, and, createConditionBuilders, exactly, not, or, type Rewrite, unknown } from './rewrite.ts'
 
 type Rewriter = (actual: Attribute, values: readonly Json[], caseInsensitive?: boolean) => Rewrite
 
@@ -16,7 +16,7 @@ export function rewriteOperator({
   values = [],
   caseInsensitive,
 }: Extract<Condition, { op: Operator }>): Rewrite {
-  return rewriters[op]?.(attributeNamed(attribute), values, caseInsensitive) ?? unknown
+  return rewriters[op]?.(createConditionBuilders(attribute), values, caseInsensitive) ?? unknown
 }
 
 const rewriters: Partial<Record<Operator, Rewriter>> = {

@@ -30,7 +30,7 @@ export function not(part: Condition): Condition {
   return part === always ? never : part === never ? always : { not: part }
 }
 
-export function negated({ known, holds }: Rewrite): Rewrite {
+export function negate({ known, holds }: Rewrite): Rewrite {
   return { known, holds: not(holds) }
 }
 
@@ -38,10 +38,10 @@ const spaces = '[\\t-\\r\\p{Z}\\x{feff}]*'
 /** Matches every string that JavaScript reads as a number, including "", "0x10" and "Infinity", which we do not. */
 const numberLike = `^${spaces}([+-]?(Infinity|\\d*\\.?\\d*([eE][+-]?\\d+)?)|0[bBoOxX]\\w+)${spaces}$`
 
-export type Attribute = ReturnType<typeof attributeNamed>
+export type Attribute = ReturnType<typeof createConditionBuilders>
 
 /** Returns builders for conditions on one attribute. */
-export function attributeNamed(attribute: string) {
+export function createConditionBuilders(attribute: string) {
   const test = (op: Operator, values: readonly Json[], caseInsensitive = false): Condition =>
     values.length === 0 ? never : { attribute, op, values, ...(caseInsensitive && { caseInsensitive }) }
   const is = (...types: string[]) => test('typeIs', types)

@@ -5,7 +5,7 @@ import { runAtOnce } from '../../../src/base/pauses/steps.ts'
 import type { EvaluationContext, FlagDefinition } from '../../../src/evaluation/model/model.ts'
 import { sameJson } from '../../../src/evaluation/model/values/same-json.ts'
 import { importers } from '../../../src/features/importers.ts'
-import { type VendorFormat, vendorSteps } from '../../../src/formats/vendor-import.ts'
+import { importVendorDocument, type VendorFormat } from '../../../src/formats/vendor-import.ts'
 import { vendorFiles } from '../../support/generators/vendor-files.ts'
 import { heavy } from '../../support/heavy.ts'
 import { inputCount } from '../../support/input-count.ts'
@@ -91,7 +91,7 @@ test.each(Object.keys(vendorFiles) as VendorFormat[])('the same holds for flags 
     .tuple(fc.constantFrom('DE', 'FR'), fc.integer({ min: 0, max: 100 }))
     .map(([country, percentage]) => {
       const file = vendorFiles[format]('f', country, percentage)
-      return runAtOnce(vendorSteps(importers, format, file, 'default')).document as State
+      return runAtOnce(importVendorDocument(importers, format, file, 'default')).document as State
     })
   const edits = fc
     .tuple(imported, imported, fc.oneof(...comparisons.values()), fc.nat(3))

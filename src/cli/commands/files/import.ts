@@ -5,7 +5,12 @@ import { importBytesMax } from '../../../base/limits.ts'
 import { UsageError } from '../../../config/option-parser.ts'
 import { defaultEnvironment } from '../../../evaluation/model/effective-settings.ts'
 import { parseDefinition } from '../../../evaluation/model/values/whole-numbers.ts'
-import { findCut, lacksSegments, lacksSegmentsError, lacksSegmentsWarning } from '../../../formats/export-marks.ts'
+import {
+  detectTruncation,
+  lacksSegments,
+  lacksSegmentsError,
+  lacksSegmentsWarning,
+} from '../../../formats/export-marks.ts'
 import { CommandError, RejectedError } from '../../command-error.ts'
 import { readDeclaredEnvironments } from '../../connection/read-environments.ts'
 import { addConnectionOptions, reasonOption, type Session, type Start } from '../../connection/session.ts'
@@ -207,7 +212,7 @@ async function readDocument(session: Session, file: string, { mode }: ImportOpti
   if (!/\.ya?ml$/i.test(file) && (/\.json$/i.test(file) || /^\s*[[{]/.test(content)))
     throw new CommandError(`${sourceName(file)} is not JSON (${issue}): nothing was imported.`)
   // Nodes of earlier releases do not check it.
-  const cut = findCut(content)
+  const cut = detectTruncation(content)
   if (cut) throw new CommandError(`${sourceName(file)} ${cut}.`)
   const yaml = { content, contentType: 'application/yaml' }
   if (Buffer.byteLength(content) < largeYamlBytes) return yaml

@@ -6,7 +6,7 @@ import { bucketsCount } from '../../../evaluation/model/names.ts'
 import { type Variations, weightWithoutSubject } from '../../../evaluation/model/without-subject.ts'
 import type { ExportSource } from '../../../formats/export-source.ts'
 import { exportedVariations } from '../../../formats/exported-variations.ts'
-import { Inexpressible, oneAttribute } from '../../../formats/inexpressible.ts'
+import { Inexpressible, requireSingleAttribute } from '../../../formats/inexpressible.ts'
 import { variable } from '../../../formats/json-logic/comparison-logic.ts'
 import {
   type Branch,
@@ -186,7 +186,7 @@ function exportSubject({ bucketBy, salt }: Rollout, flagKey: string, isCopy: boo
   if (!/^\p{ASCII}*$/u.test(prefix)) throw new Inexpressible('the text for its percentages is not ASCII')
   if (bucketBy === undefined && salt === undefined && !isCopy) return undefined
   const key = salt === undefined && !isCopy ? { var: '$flagd.flagKey' } : prefix
-  return { cat: [key, variable(oneAttribute(bucketBy) ?? 'targetingKey')] }
+  return { cat: [key, variable(requireSingleAttribute(bucketBy) ?? 'targetingKey')] }
 }
 
 function exportShares(rollout: Rollout, subject: Json | undefined, dialect: FlagDialect): Json {

@@ -3,8 +3,8 @@ import { isCatchAll, lacksUserId } from '../../../evaluation/model/catch-all.ts'
 import type { Json, Rollout, Rule, Serve, Targeting } from '../../../evaluation/model/model.ts'
 import { bucketsCount } from '../../../evaluation/model/names.ts'
 import { sameJson } from '../../../evaluation/model/values/same-json.ts'
-import { attributeOf } from '../../../formats/json-logic/attribute-of.ts'
-import { conditionOf } from '../../../formats/json-logic/flagd-conditions.ts'
+import { readVarAttribute } from '../../../formats/json-logic/attribute-of.ts'
+import { translateExpression } from '../../../formats/json-logic/flagd-conditions.ts'
 
 /**
  * Translates flagd's `targeting` and default variant. A final catch-all becomes the default rule, because that is what
@@ -55,7 +55,7 @@ function translateBranches(targeting: Json): Rule[] {
   if (!branches) return [{ if: { all: [] }, serve: translateServe(targeting) }]
   const rules: Rule[] = []
   for (let i = 0; i + 1 < branches.length; i += 2)
-    rules.push({ if: conditionOf(branches[i] as Json), serve: translateServe(branches[i + 1] as Json) })
+    rules.push({ if: translateExpression(branches[i] as Json), serve: translateServe(branches[i + 1] as Json) })
   const otherwise = branches.length % 2 === 1 ? (branches.at(-1) ?? null) : null
   if (otherwise !== null) rules.push(...translateBranches(otherwise))
   return rules
@@ -99,7 +99,7 @@ function readBucketBy(text: Json | undefined): string | undefined {
   const joined = typeof text === 'object' && text !== null && !Array.isArray(text) ? text.cat : undefined
   if (!Array.isArray(joined) || joined.length !== 2) return undefined
   const [key, attribute] = joined as [Json, Json]
-  return JSON.stringify(key) === '{"var":"$flagd.flagKey"}' ? attributeOf(attribute) : undefined
+  return JSON.stringify(key) === '{"var":"$flagd.flagKey"}' ? readVarAttribute(attribute) : undefined
 }
 
 /** A negative weight counts as 0, a missing one as 1. */

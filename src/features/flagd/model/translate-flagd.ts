@@ -4,7 +4,7 @@ import { defaultEnvironment } from '../../../evaluation/model/effective-settings
 import type { Json } from '../../../evaluation/model/model.ts'
 import { findCommonType } from '../../../evaluation/model/values/typed-values.ts'
 import { joinPath, withoutUndefined } from '../../../evaluation/model/values/well-formed.ts'
-import { flagdForm } from '../../../formats/json-logic/flagd-forms.ts'
+import { readFlagdForm } from '../../../formats/json-logic/flagd-forms.ts'
 import { readVendor, type Translated, type TranslatedDocument } from '../../../formats/read-vendor.ts'
 import { type FlagdDocument, type FlagdFlag, flagdDocument, resolveReferences } from './flagd-document.ts'
 import { translateTargeting } from './flagd-targeting.ts'
@@ -28,16 +28,16 @@ import { translateTargeting } from './flagd-targeting.ts'
  * Throws FlagsError MALFORMED or INVALID with the path of each issue.
  */
 export function translateFlagd(body: unknown): TranslatedDocument {
-  const form = flagdForm(body)
+  const form = readFlagdForm(body)
   const warnings: Warning[] = []
   const document = readVendor(flagdDocument, form.document, {
     kind: 'a document of flagd: {"flags": {KEY: {"state", "variants", …}}}',
-    pathOf: form.pathOf,
+    toOriginalPath: form.toOriginalPath,
     warnings,
   })
   const faults: InputIssue[] = []
   const flags = Object.entries(document.flags).map(([key, flag]) => {
-    return translateFlag(key, flag, { document, origin: form.pathOf(joinPath('flags', key)), faults })
+    return translateFlag(key, flag, { document, origin: form.toOriginalPath(joinPath('flags', key)), faults })
   })
   return {
     flags,

@@ -7,7 +7,7 @@ import { sameJson } from '../../../evaluation/model/values/same-json.ts'
 import { type Variations, weightWithoutSubject } from '../../../evaluation/model/without-subject.ts'
 import type { ExportSource } from '../../../formats/export-source.ts'
 import { exportedVariations } from '../../../formats/exported-variations.ts'
-import { Inexpressible, oneAttribute } from '../../../formats/inexpressible.ts'
+import { Inexpressible, requireSingleAttribute } from '../../../formats/inexpressible.ts'
 import { some } from '../../../formats/json-logic/comparison-logic.ts'
 import {
   type Branch,
@@ -130,7 +130,7 @@ function findBucketing(
   const [guard] = rules
   const guarded = guard && guardedAttribute(guard, splits.length > 0, flag)
   const names = new Set([
-    ...splits.map(({ bucketBy }) => oneAttribute(bucketBy) ?? 'targetingKey'),
+    ...splits.map(({ bucketBy }) => requireSingleAttribute(bucketBy) ?? 'targetingKey'),
     ...(guarded ? [guarded] : []),
   ])
   if (names.size > 1) throw new Inexpressible('its percentages identify users by several attributes')
@@ -199,7 +199,7 @@ function exportServe(serve: Serve, { key }: FlagDefinition): GoffRule {
   const rule = rollout.schedule
     ? { progressiveRollout: exportProgressiveRollout(rollout) }
     : { percentage: exportPercentages(rollout) }
-  const again = translateServe(rule, oneAttribute(bucketBy), (date) => parseInstant(date) ?? 0)
+  const again = translateServe(rule, requireSingleAttribute(bucketBy), (date) => parseInstant(date) ?? 0)
   const {
     algorithm: ___,
     bucketBy: ____,

@@ -3,7 +3,7 @@ import { goffOperators } from '../../../evaluation/compile/vendors/goff-operator
 import type { Condition, GoffOperator, Json, Operator } from '../../../evaluation/model/model.ts'
 import { findLongNumber, parseDefinition } from '../../../evaluation/model/values/whole-numbers.ts'
 import { always, never } from '../../../formats/join-conditions.ts'
-import { conditionOf } from '../../../formats/json-logic/flagd-conditions.ts'
+import { translateExpression } from '../../../formats/json-logic/flagd-conditions.ts'
 import { QueryError, type Token, tokenize } from './goff-tokens.ts'
 
 /**
@@ -16,7 +16,7 @@ export function parseQuery(query: string): Condition {
     throw new QueryError(`is longer than ${segmentBytesMax} characters. Split its list into several rules`)
   const trimmed = query.trim()
   if (trimmed === '') return always
-  if (trimmed.startsWith('{')) return conditionOf(strictly(parseExpression(trimmed)))
+  if (trimmed.startsWith('{')) return translateExpression(strictly(parseExpression(trimmed)))
   const reader = new QueryReader(tokenize(trimmed))
   const condition = reader.query(1)
   reader.end()

@@ -12,7 +12,7 @@ import type {
 import { findCommonType } from '../../../evaluation/model/values/typed-values.ts'
 import { withoutUndefined } from '../../../evaluation/model/values/well-formed.ts'
 import { replaceNonJson } from '../../../evaluation/model/values/whole-numbers.ts'
-import { independent } from '../../../formats/independent-settings.ts'
+import { withoutInheritance } from '../../../formats/independent-settings.ts'
 import { allOf } from '../../../formats/join-conditions.ts'
 import type { Translated, TranslatedDocument } from '../../../formats/read-vendor.ts'
 import {
@@ -127,7 +127,7 @@ function translateFlag(flag: LdFlag, translation: Translation): Translated {
     if (name === '' || name === topLevel) return []
     if (own.offVariation === undefined && top.offVariation !== undefined)
       translation.faults.push({ path: origin, message: `has no off variation in ${name}, but in others: select one` })
-    return [[name, independent(own, top)]]
+    return [[name, withoutInheritance(own, top)]]
   })
   const isForPages = isAvailableToPages(flag)
   for (const needed of isForPages ? listPrerequisites(flag) : []) {

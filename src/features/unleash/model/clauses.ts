@@ -2,7 +2,7 @@ import { referenceDepthMax } from '../../../base/limits.ts'
 import type { BucketCondition, Condition, Json, SegmentDefinition } from '../../../evaluation/model/model.ts'
 import { lacksZone, parseLooseDate } from '../../../evaluation/model/values/loose-date.ts'
 import { Inexpressible } from '../../../formats/inexpressible.ts'
-import { expandSegment, wholeSegment } from '../../../formats/whole-segment.ts'
+import { assembleSegment, expandSegment } from '../../../formats/whole-segment.ts'
 import type { SharedLists } from './shared-lists.ts'
 import { type Comparison, cleanTexts, toUnleashOperators } from './to-unleash-operators.ts'
 import type { UnleashConstraint } from './unleash-document.ts'
@@ -64,7 +64,7 @@ export class Clauses {
       throw new Inexpressible(`the segment "${key}" ends too long a chain of references`)
     this.#ofSegments.set(name, null)
     this.#depth++
-    const segment = wholeSegment(key, this.#findSegment)
+    const segment = assembleSegment(key, this.#findSegment)
     if (!segment) throw new Inexpressible(`there is no segment "${key}"`)
     const clauses = this.of(expandSegment(segment), holds)
     this.#depth--

@@ -6,7 +6,7 @@ import { partsToWeights } from '../../../evaluation/compile/vendors/parts.ts'
 import { defaultEnvironment } from '../../../evaluation/model/effective-settings.ts'
 import type { Condition, Prerequisite, Rule, Serve } from '../../../evaluation/model/model.ts'
 import { withoutUndefined } from '../../../evaluation/model/values/well-formed.ts'
-import { independent } from '../../../formats/independent-settings.ts'
+import { withoutInheritance } from '../../../formats/independent-settings.ts'
 import { allOf, always } from '../../../formats/join-conditions.ts'
 import { readVendor, type Translated, type TranslatedDocument } from '../../../formats/read-vendor.ts'
 import { replaceComparisons } from '../../../formats/replace-comparisons.ts'
@@ -168,7 +168,7 @@ function translateExported(
   const { default: top } = Object.fromEntries(settings)
   const named = [...names].flatMap((name) => {
     const own = settings.get(name) ?? (top && { enabled: false })
-    return name === 'default' || !own ? [] : [[name, independent(own, top ?? {})]]
+    return name === 'default' || !own ? [] : [[name, withoutInheritance(own, top ?? {})]]
   })
   const definition = withoutUndefined({
     ...described,

@@ -22,7 +22,7 @@ import type { FileCoverage } from '../../../evaluation/model/flag-properties.ts'
 import { findLongNumber } from '../../../evaluation/model/values/whole-numbers.ts'
 import type { Ruleset } from '../../../evaluation/ruleset/ruleset.ts'
 import { keepStoredForms } from '../../../formats/ambiguous-numbers.ts'
-import { isCollection, wholeDocument, withoutEmpty } from '../../../formats/combine-documents.ts'
+import { isCollection, withoutEmpty, wrapInDocument } from '../../../formats/combine-documents.ts'
 import { detectFormat } from '../../../formats/detect-format.ts'
 import { lacksSegmentsError, lacksSegmentsWarning } from '../../../formats/export-marks.ts'
 import { writing } from '../../access/access.ts'
@@ -215,9 +215,9 @@ async function readDocument(
     readonly coverage?: FileCoverage
   }
 > {
-  if (format === 'flags') return { document: await yieldEvery(withoutEmpty(wholeDocument(body))) }
+  if (format === 'flags') return { document: await yieldEvery(withoutEmpty(wrapInDocument(body))) }
   // Loaded on demand, because few nodes need it and it takes 2 MB.
-  const { vendorSteps } = await import('../../../formats/vendor-import.ts')
+  const { importVendorDocument } = await import('../../../formats/vendor-import.ts')
   const { importers } = await import('../../../features/importers.ts')
-  return yieldEvery(vendorSteps(importers, format, body, namespace, { skipInvalid }))
+  return yieldEvery(importVendorDocument(importers, format, body, namespace, { skipInvalid }))
 }
