@@ -8,7 +8,7 @@ const separator = '; '
 export function addWarning(reply: FastifyReply, ...warnings: readonly (string | undefined)[]): void {
   for (const warning of warnings) {
     if (warning === undefined) continue
-    const text = asciiOf(warning)
+    const text = toAscii(warning)
     const earlier = reply.getHeader(warningHeader)
     if (earlier === undefined) reply.header(warningHeader, text)
     else if (!`${separator}${earlier}${separator}`.includes(`${separator}${text}${separator}`))
@@ -30,6 +30,6 @@ export function warnAfterWrites(app: App, warn: onSendHookHandler): void {
 }
 
 /** Headers contain only ASCII. */
-export function asciiOf(text: string): string {
+export function toAscii(text: string): string {
   return text.replaceAll(/[^ -~]/g, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`)
 }

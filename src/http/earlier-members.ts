@@ -2,7 +2,7 @@ import type { FastifyRequest, onSendHookHandler } from 'fastify'
 import { type LeveledFeature, leveledFeatures } from '../base/feature-level.ts'
 import { abbreviateList } from '../base/text/list-text.ts'
 import { addWarning, warnAfterWrites } from './add-warning.ts'
-import { otherNodes } from './other-nodes.ts'
+import { listOtherNodes } from './other-nodes.ts'
 import type { MeshMember, NodeView } from './ports.ts'
 import type { App } from './types.ts'
 
@@ -31,24 +31,24 @@ export function warnOfEarlierMembers(app: App, node: Mesh): void {
 /** Returns undefined if all members have the feature. */
 export function earlierMembersWarning(node: Mesh, feature: LeveledFeature): string | undefined {
   const { level, effect } = leveledFeatures[feature]
-  const earlier = otherNodes(node).filter((member) => (member.featureLevel ?? level) < level)
-  return earlier.length === 0 ? undefined : sentenceOf(earlier, [effect])
+  const earlier = listOtherNodes(node).filter((member) => (member.featureLevel ?? level) < level)
+  return earlier.length === 0 ? undefined : describeMembers(earlier, [effect])
 }
 
 /** Returns one hint per feature level among older members, listing everything that they lack. */
 export function earlierMembersHints(node: Mesh): readonly string[] {
-  return [...Map.groupBy(otherNodes(node), ({ featureLevel }) => featureLevel)].flatMap(([own, members]) => {
+  return [...Map.groupBy(listOtherNodes(node), ({ featureLevel }) => featureLevel)].flatMap(([own, members]) => {
     const missing = Object.values(leveledFeatures).filter(({ level }) => (own ?? level) < level)
     return missing.length === 0
       ? []
-      : sentenceOf(
+      : describeMembers(
           members,
           missing.map(({ effect }) => effect),
         )
   })
 }
 
-function sentenceOf(members: readonly MeshMember[], effects: readonly string[]): string {
+function describeMembers(members: readonly MeshMember[], effects: readonly string[]): string {
   const names = members.map(({ name, address, version }) => `${name || address}${version ? ` (${version})` : ''}`)
   const [verb, pronoun] = members.length === 1 ? ['runs', 'it'] : ['run', 'them']
   const lacks = new Intl.ListFormat('en').format(effects)

@@ -20,7 +20,7 @@ export type NodeHeaders = {
  * Builds the headers that tell clients which nodes to fail over to. They only contain URLs of live members, so keys
  * with the evaluate role may see them. A long list is sampled at random to spread the clients.
  */
-export function neighbours({ id, members }: Pick<NodeView, 'id' | 'members'>): () => NodeHeaders {
+export function createNeighborHeaders({ id, members }: Pick<NodeView, 'id' | 'members'>): () => NodeHeaders {
   const living = remembered(() => {
     const all = members()
     const self = all.find((member) => member.id === id)
@@ -28,16 +28,16 @@ export function neighbours({ id, members }: Pick<NodeView, 'id' | 'members'>): (
     const peers = all.filter((member) => member !== self && member.state === 'alive')
     const seen = new Set([own])
     // If clients need a public URL for this node, they need one for every node.
-    const urlsOf = ({ publicUrl, url }: MeshMember) => {
+    const listUrls = ({ publicUrl, url }: MeshMember) => {
       const named = publicUrl ?? own ?? url
       if (seen.has(named)) return []
       seen.add(named)
       return named
     }
-    return groupByRegion(peers, self?.region).map(({ isOwn, members }) => ({ isOwn, urls: members.flatMap(urlsOf) }))
+    return groupByRegion(peers, self?.region).map(({ isOwn, members }) => ({ isOwn, urls: members.flatMap(listUrls) }))
   })
   return () => {
-    const regions = living().map(({ isOwn, urls }) => ({ isOwn, urls: someOf(urls) }))
+    const regions = living().map(({ isOwn, urls }) => ({ isOwn, urls: sampleUrls(urls) }))
     const near = regions.find(({ isOwn }) => isOwn)?.urls ?? []
     // One node of each region, then a second one of each.
     const others = regions.flatMap(({ isOwn, urls }) => (isOwn ? [] : urls.map((url, turn) => ({ url, turn }))))
@@ -50,7 +50,7 @@ export function neighbours({ id, members }: Pick<NodeView, 'id' | 'members'>): (
   }
 }
 
-function someOf(urls: readonly string[]): readonly string[] {
+function sampleUrls(urls: readonly string[]): readonly string[] {
   if (urls.length <= neighborsListedMax) return urls
   const start = Math.floor(Math.random() * urls.length)
   return Array.from({ length: neighborsListedMax }, (_, i) => urls[(start + i) % urls.length] as string)

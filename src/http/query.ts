@@ -13,7 +13,7 @@ export function scopeHeader(headers: IncomingHttpHeaders, name: keyof Scope): st
 }
 
 /** Reads a query parameter that may only appear once. Throws MALFORMED if it is repeated. */
-export function single(query: Query, name: string): string | undefined {
+export function readSingleParameter(query: Query, name: string): string | undefined {
   const value = query[name]
   if (value === undefined || typeof value === 'string') return value
   throw new FlagsError('MALFORMED', `The parameter ${name} occurs more than once.`, {

@@ -4,7 +4,7 @@ import type { FastifyRequest, onRequestHookHandler, RouteOptions } from 'fastify
 import { FlagsError } from '../base/errors.ts'
 import { secretPattern } from '../catalog/access/api-keys.ts'
 import { emptyRoot } from '../crdt/digest.ts'
-import { secretOf } from './access/guard.ts'
+import { readSecret } from './access/guard.ts'
 import { addWarning } from './add-warning.ts'
 import type { NodeView } from './ports.ts'
 import { checkReady } from './routes/health.ts'
@@ -87,7 +87,7 @@ export function checkKnowsKeys(request: FastifyRequest, node: NodeView, root: st
   if (node.isUnconfirmed()) throw unconfirmed('This node does not know the API key')
   // An empty cluster has issued no keys, so this application is waiting for a restore.
   const isApplication = request.routeOptions.config.access?.role === 'evaluate'
-  if (root === emptyRoot && isApplication && secretPattern.test(secretOf(request) ?? '')) {
+  if (root === emptyRoot && isApplication && secretPattern.test(readSecret(request) ?? '')) {
     const message = 'The cluster is empty, so it does not know the API key. Restore a backup, or create a new key.'
     throw new FlagsError('NOT_READY', message, { retryAfterSeconds: 1 })
   }
@@ -116,10 +116,10 @@ function needsCurrentData({ method, url, config }: Pick<RouteOptions, 'method' |
 /** Only the balancer that the node has asked is known to have a better node. */
 function isFromBalancer(headers: IncomingHttpHeaders, { node, settings }: BehindDeps): boolean {
   if (node.isHostRewritten() && isForwarded(headers, isBehindWorkers(settings))) return true
-  return [settings.balancerUrl, settings.publicUrl].some((url) => hasHostOf(headers, url ?? ''))
+  return [settings.balancerUrl, settings.publicUrl].some((url) => matchesHost(headers, url ?? ''))
 }
 
-function hasHostOf(headers: IncomingHttpHeaders, url: string): boolean {
+function matchesHost(headers: IncomingHttpHeaders, url: string): boolean {
   const balancer = URL.parse(url)
   const asked = balancer && URL.parse(`${balancer.protocol}//${headers.host}`)
   // Clients of the Kubernetes Service `flags` can also call it `flags.shop.svc`.

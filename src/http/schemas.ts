@@ -50,7 +50,7 @@ export const context = z.looseObject({ targetingKey: subject.optional() })
 export const keyParams = z.object({ key: z.string() })
 
 /** Returns the rest of a path as a key, with the length limit of a path parameter. Throws MALFORMED. */
-export function keyWithSlash(rest: string): string {
+export function readKeyWithSlash(rest: string): string {
   if (rest.length > pathSegmentCharactersMax) throw new FlagsError('MALFORMED', 'The path is longer than any key.')
   return rest
 }

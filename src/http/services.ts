@@ -26,7 +26,7 @@ import type { Updates } from './follow/updates.ts'
 import type { NodeHeaders } from './neighbours.ts'
 import type { CollectedRoute } from './openapi/route-collector.ts'
 import type { EventSink, NodeView } from './ports.ts'
-import type { PageHeaders } from './server/allow-browsers.ts'
+import type { CorsHeaders } from './server/allow-browsers.ts'
 import type { ErrorLog } from './server/error-log.ts'
 import type { FrameSender } from './server/read-frame.ts'
 import type { ReadQueues } from './server/read-queues.ts'
@@ -123,7 +123,7 @@ export interface NodeApi {
    * Returns the claimed sender from the first bytes of a frame, null if it is not in this mesh, or undefined if more
    * bytes are needed.
    */
-  readonly bulkSenderOf: (beginning: Buffer) => FrameSender | null | undefined
+  readonly identifyBulkSender: (beginning: Buffer) => FrameSender | null | undefined
 }
 
 /** What routes can use. Each route picks the services that it needs. */
@@ -150,7 +150,7 @@ export interface RouteServices extends NodeApi {
   readonly peerHeaders: () => Readonly<Record<string, string>>
   /** Returns the token for the URL of the event stream, where clients cannot send a key. Undefined on an open node. */
   readonly streamToken: (caller: Caller | null) => string | undefined
-  readonly headersForPages: PageHeaders
+  readonly headersForPages: CorsHeaders
 
   readonly meter: EvaluationMeter
   readonly outcomes: OutcomeObserver

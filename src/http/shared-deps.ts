@@ -18,18 +18,18 @@ import { receiptHere } from '../receipts/receipt.ts'
 import { SdkUses } from '../translation/sdk-uses.ts'
 import { dependentSdkWarnings, sdkWarnings } from '../translation/sdk-warnings.ts'
 import { createTranslations } from '../translation/translations.ts'
-import { type Callers, createCallers, type RateLimitOf } from './access/callers.ts'
+import { type Callers, createCallers, type DefaultRateLimit } from './access/callers.ts'
 import { createLogins } from './access/logins.ts'
 import { createFreshness } from './evaluation/freshness.ts'
 import { ReportedSequences } from './evaluation/repeated-reports.ts'
 import type { TraceFastRequest } from './fast-path/fast-router.ts'
 import { Updates } from './follow/updates.ts'
 import { createRegistry } from './metrics.ts'
-import { neighbours } from './neighbours.ts'
-import { liveNodes } from './other-nodes.ts'
+import { createNeighborHeaders } from './neighbours.ts'
+import { listLiveNodes } from './other-nodes.ts'
 import { peerAgreement } from './peer-agreement.ts'
 import { mustUseOtherNode } from './reject-while-behind.ts'
-import { pageHeaders } from './server/allow-browsers.ts'
+import { createCorsHeaders } from './server/allow-browsers.ts'
 import type { ErrorLog } from './server/error-log.ts'
 import { createReadQueues } from './server/read-queues.ts'
 import { createResponseCache } from './server/response-cache.ts'
@@ -37,7 +37,7 @@ import type { NodeApi, RouteServices } from './services.ts'
 import { ChangeRounds } from './stream/change-rounds.ts'
 import { createFrames } from './stream/frames.ts'
 import { PeerProgress } from './stream/peer-progress.ts'
-import { recentChanges } from './stream/recent-changes.ts'
+import { trackRecentChanges } from './stream/recent-changes.ts'
 import { createEventStreams } from './stream/sse.ts'
 import { createBudgets } from './transport/budgets.ts'
 import { ClientAddresses } from './transport/client-addresses.ts'
@@ -90,11 +90,11 @@ export function createSharedDeps(
   deps.evaluations.feedFrom(meter.drain, ({ flag: key, ...scope }) => meter.isDeleted({ ...scope, key }))
   const budgets = createBudgets()
   const relayedStreams = new RelayedStreams()
-  const { sinkOf } = relayedStreams
-  const streams = createEventStreams({ byKey: budgets.streams, byAddress: budgets.addresses, logger, sinkOf })
+  const { openSink } = relayedStreams
+  const streams = createEventStreams({ byKey: budgets.streams, byAddress: budgets.addresses, logger, openSink })
   const registry = createRegistry({ ...deps, ...counted, streams, budgets, cuts })
   for (const feature of features) feature.metrics?.(registry)
-  const recent = recentChanges(catalog)
+  const recent = trackRecentChanges(catalog)
   const freshness = createFreshness({ catalog, recent, requestSync })
   const flagTimes = new FlagTimes(catalog)
   const peerProgress = new PeerProgress({ catalog, node, onProgress: () => changes.notify() })
@@ -107,7 +107,7 @@ export function createSharedDeps(
   const clients = new ConnectedClients(() => changes.notify(), createClientPeers(deps))
   const reachParts = { catalog, census: deps.census, clients, flagTimes }
   deps.census?.feedFrom(() => clients.groups())
-  const callers = callersOf(deps)
+  const callers = setUpCallers(deps)
   if (callers) deps.keyUses.feedFrom(() => callers.uses.lastUses())
   const formats = features.flatMap(({ sdkFormat }) => sdkFormat ?? [])
   const limits = computeLimits(memoryBytes())
@@ -131,7 +131,7 @@ export function createSharedDeps(
     freshness,
     updates: new Updates({ catalog, node, recent, freshness }),
     logError,
-    nodes: neighbours(node),
+    nodes: createNeighborHeaders(node),
     peerHeaders: () => peerAgreement(node),
     peerProgress,
     recent,
@@ -160,7 +160,7 @@ export function createSharedDeps(
     }),
     version,
     isAdmitted: admission(callers, deps),
-    headersForPages: pageHeaders(settings.corsOrigins ?? ['*']),
+    headersForPages: createCorsHeaders(settings.corsOrigins ?? ['*']),
     keyed: callers !== undefined,
     rateLimitPerMinute: settings.rateLimitPerMinute ?? 0,
     stop() {
@@ -177,13 +177,13 @@ export function createSharedDeps(
 function createClientPeers({ node, askNode }: AppDeps): ClientPeers {
   const { level } = leveledFeatures.sharedClients
   return new ClientPeers({
-    peers: () => liveNodes(node).filter(({ featureLevel }) => (featureLevel ?? level) >= level),
+    peers: () => listLiveNodes(node).filter(({ featureLevel }) => (featureLevel ?? level) >= level),
     ask: async (address, question) => askNode?.(address, question),
   })
 }
 
 /** Returns undefined without an admin key, which means that the node is open. */
-function callersOf({ catalog, features, settings }: AppDeps): Callers | undefined {
+function setUpCallers({ catalog, features, settings }: AppDeps): Callers | undefined {
   const { adminKey, adminRateLimitPerMinute = 0 } = settings
   if (adminKey === undefined) return undefined
   return createCallers({
@@ -191,12 +191,15 @@ function callersOf({ catalog, features, settings }: AppDeps): Callers | undefine
     keys: catalog.keys,
     logins: createLogins(adminKey, settings),
     authenticator: features.find(({ authenticator }) => authenticator)?.authenticator,
-    rateLimitOf: rateLimitOf(settings),
+    getDefaultRateLimit: createDefaultRateLimit(settings),
     adminRateLimitPerMinute,
   })
 }
 
-function rateLimitOf({ rateLimitPerMinute = 0, evaluateRateLimitPerMinute = 0 }: HttpSettings): RateLimitOf {
+function createDefaultRateLimit({
+  rateLimitPerMinute = 0,
+  evaluateRateLimitPerMinute = 0,
+}: HttpSettings): DefaultRateLimit {
   return (role) => (role === 'evaluate' ? evaluateRateLimitPerMinute : rateLimitPerMinute)
 }
 

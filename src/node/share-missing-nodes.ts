@@ -1,4 +1,4 @@
-import { missingNodes } from '../http/other-nodes.ts'
+import { listMissingNodes } from '../http/other-nodes.ts'
 import type { Mesh } from '../mesh/mesh.ts'
 import type { Address, Collection } from '../replica/ports.ts'
 
@@ -17,7 +17,7 @@ export function shareMissingNodes(
   membership.onMember(({ address }) => reported.delete(address))
 
   async function reportToNextPeer(): Promise<void> {
-    const members = missingNodes({ id: membership.self.id, members: () => membership.members() })
+    const members = listMissingNodes({ id: membership.self.id, members: () => membership.members() })
     if (members.length === 0) return reported.clear()
     const list = members.map(({ address }) => address).join()
     // Newcomers go first. A peer without a root may belong to a restored cluster, which has its own members.

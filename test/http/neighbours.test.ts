@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { isFromMesh, neighbours } from '../../src/http/neighbours.ts'
+import { createNeighborHeaders, isFromMesh } from '../../src/http/neighbours.ts'
 import { livePeer, loneNode } from '../support/in-memory/node-view.ts'
 
 const id = 'a'.repeat(16)
@@ -13,7 +13,7 @@ test.each([
   ['behind a proxy, nodes with a public URL alone', [self('https://a.example'), peer, proxied], 'https://c.example/ff'],
   ['behind one load balancer, no others', [self('https://c.example/ff'), peer, proxied], ''],
 ])('clients are notified of %s', (_what, members, expected) => {
-  expect(neighbours(loneNode({ id, members: () => members }))()).toEqual({ 'flags-nodes': expected })
+  expect(createNeighborHeaders(loneNode({ id, members: () => members }))()).toEqual({ 'flags-nodes': expected })
 })
 
 test('clients learn of near nodes first, and of each other region', () => {
@@ -25,7 +25,7 @@ test('clients learn of near nodes first, and of each other region', () => {
     ...inRegion('eu', 1),
     livePeer({ id, region: 'eu' }),
   ]
-  const headers = neighbours(loneNode({ id, members: () => members }))()
+  const headers = createNeighborHeaders(loneNode({ id, members: () => members }))()
   const regionsIn = (list = '') => list.match(/eu|us|asia/g)
   expect(regionsIn(headers['flags-nodes'])).toEqual(['eu', 'eu', 'eu', 'eu', 'eu', 'us', 'asia', 'us'])
   expect(regionsIn(headers['flags-distant-nodes'])).toEqual(['us', 'asia', 'us'])

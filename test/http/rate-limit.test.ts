@@ -127,7 +127,7 @@ test('addresses of one IPv6 network are counted together', () => {
     adminKey,
     keys,
     logins: createLogins(adminKey, {}),
-    rateLimitOf: () => 0,
+    getDefaultRateLimit: () => 0,
     adminRateLimitPerMinute: 0,
   })
   let guesses = 0

@@ -149,7 +149,7 @@ export async function createNewTestbed(
     settings,
     logger,
     receiveBulk: (body) => body.length > 0 && body[0] === 0xf1 && frames.push(body) > 0,
-    bulkSenderOf: (beginning) => (beginning[0] === 0xf1 ? { address: '127.0.0.1:7947', isMember: true } : null),
+    identifyBulkSender: (beginning) => (beginning[0] === 0xf1 ? { address: '127.0.0.1:7947', isMember: true } : null),
     claim: async () => true,
     requestSync: () => undefined,
     readClientPackage: async () => Buffer.from('the client'),

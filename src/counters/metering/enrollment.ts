@@ -16,7 +16,7 @@ export interface EvaluationRequest {
   readonly context: EvaluationContext
   /** Wall clock. */
   readonly nowMs: number
-  /** The header with the name of the key, from `clientLabel`. Shows which clients still use a flag. */
+  /** The header with the name of the key, from `buildClientLabel`. Shows which clients still use a flag. */
   readonly userAgent?: string | undefined
   /** True if the request evaluates all flags, so that each counts on its own. */
   readonly isBulk?: boolean

@@ -20,7 +20,7 @@ export function clientFamily(userAgent: string): string {
   return product.slice(0, familyCharactersMax) || 'unknown'
 }
 
-/** Returns the names under which the counters store a `clientLabel`: its family, and its key. */
+/** Returns the names under which the counters store a `buildClientLabel`: its family, and its key. */
 const clientNames = memoize(rememberedMax, (label: string): readonly string[] => {
   const { userAgent, service } = parseClientLabel(label)
   return [
@@ -84,7 +84,7 @@ export class FlagTally {
     this.#find(variation, reason).reported += count
   }
 
-  /** Takes a `clientLabel`. */
+  /** Takes a `buildClientLabel`. */
   noteClient(label: string): void {
     this.userAgent = label
     for (const name of clientNames(label)) {

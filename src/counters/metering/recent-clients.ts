@@ -6,7 +6,7 @@ export class RecentClients {
   readonly #labels = new Set<string>()
   #last: string | undefined
 
-  /** Takes a `clientLabel`. */
+  /** Takes a `buildClientLabel`. */
   add(label: string | undefined): void {
     if (label === undefined || label === this.#last) return
     this.#last = label

@@ -6,7 +6,7 @@ import { namespaceOfSetting, requireEnvironment } from '../../catalog/writes/dec
 import { administeringAll, readingOverview } from '../../http/access/access.ts'
 import { addWarning } from '../../http/add-warning.ts'
 import { invalid } from '../../http/openapi/operation.ts'
-import { warnOfOthers } from '../../http/routes/changes/environment-warnings.ts'
+import { warnOfNarrowScope } from '../../http/routes/changes/environment-warnings.ts'
 import { ackFields, key, namespaceOrAll, namespaceOrWildcard, reason } from '../../http/schemas.ts'
 import type { RouteServices } from '../../http/services.ts'
 import type { HttpSettings } from '../../http/transport/limits.ts'
@@ -76,7 +76,7 @@ export function protectionRoutes(
         checkNotWeaker(protections, place, request.body.approvals)
         const released = await watchProposals(proposals)
         const protection = await protections.set({ ...place, ...request.body }, options)
-        warnOfOthers(reply, ruleset, place, protections.list())
+        warnOfNarrowScope(reply, ruleset, place, protections.list())
         addWarning(reply, await released())
         return protection
       })

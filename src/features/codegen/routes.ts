@@ -5,10 +5,10 @@ import { getEffectiveSettings } from '../../evaluation/model/effective-settings.
 import type { Flag, Json } from '../../evaluation/model/model.ts'
 import { findCommonType } from '../../evaluation/model/values/typed-values.ts'
 import { readingManifest } from '../../http/access/access.ts'
-import { scopeOfRequest } from '../../http/access/scope.ts'
+import { resolveRequestScope } from '../../http/access/scope.ts'
 import { addWarning } from '../../http/add-warning.ts'
 import type { CountDeps } from '../../http/compat/count-reported.ts'
-import { omittedFlagsReporter } from '../../http/compat/omitted-flags.ts'
+import { createOmittedFlagsReporter } from '../../http/compat/omitted-flags.ts'
 import type { PolledDeps } from '../../http/compat/polled-deps.ts'
 import { warnOfScope } from '../../http/evaluation/warnings.ts'
 import { key } from '../../http/schemas.ts'
@@ -78,7 +78,7 @@ const withMessage: onSendHookHandler = (_request, reply, payload, done) => {
  */
 export function manifestRoute(app: App, { catalog, documents, logger, meter, translations }: ManifestDeps): void {
   const book = translations.in(manifest)
-  const reportOmitted = omittedFlagsReporter((fields) =>
+  const reportOmitted = createOmittedFlagsReporter((fields) =>
     logger.warn(fields, 'omitted flags that the openfeature CLI does not support'),
   )
 
@@ -89,7 +89,7 @@ export function manifestRoute(app: App, { catalog, documents, logger, meter, tra
     schema: { querystring: z.strictObject({ namespace: key.optional(), environment: key.optional() }) },
     onSend: withMessage,
     async handler(request, reply) {
-      const scope = scopeOfRequest(request)
+      const scope = resolveRequestScope(request)
       warnOfScope(reply, meter, scope, catalog.ruleset)
       const all = await book.of(scope)
       const isForPage = !request.permissions.sees('definitions')

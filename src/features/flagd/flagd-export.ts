@@ -2,14 +2,14 @@ import type { FastifyReply, FastifyRequest } from 'fastify'
 import { yieldEvery } from '../../base/pauses/yield-every.ts'
 import type { Json } from '../../evaluation/model/model.ts'
 import { readingUnleash } from '../../http/access/access.ts'
-import { confine, scopeOfRequest } from '../../http/access/scope.ts'
+import { confineRequest, resolveRequestScope } from '../../http/access/scope.ts'
 import { addWarning } from '../../http/add-warning.ts'
 import type { CountDeps } from '../../http/compat/count-reported.ts'
-import { omittedFlagsReporter } from '../../http/compat/omitted-flags.ts'
+import { createOmittedFlagsReporter } from '../../http/compat/omitted-flags.ts'
 import type { PolledDeps } from '../../http/compat/polled-deps.ts'
 import { warnOfScope } from '../../http/evaluation/warnings.ts'
 import { revalidated } from '../../http/server/cache-control.ts'
-import { matchesIfNoneMatch, weakEtagOf } from '../../http/server/etag.ts'
+import { matchesIfNoneMatch, toWeakEtag } from '../../http/server/etag.ts'
 import { jsonMapParts } from '../../http/server/response-cache.ts'
 import type { SendExport } from '../../http/services.ts'
 import { shareConditions } from './model/share-conditions.ts'
@@ -33,19 +33,19 @@ export function createFlagdExport({
   sdkUses,
   translations,
 }: PolledDeps & CountDeps): SendExport {
-  const reportOmitted = omittedFlagsReporter(
+  const reportOmitted = createOmittedFlagsReporter(
     (fields) => logger.warn(fields, 'omitted flags that flagd does not support'),
     (scope) => sdkUses.note('flagd', scope),
   )
   return async (request: FastifyRequest, reply: FastifyReply) => {
-    if (request.caller) confine(request, readingUnleash, request.caller)
-    const scope = scopeOfRequest(request)
+    if (request.caller) confineRequest(request, readingUnleash, request.caller)
+    const scope = resolveRequestScope(request)
     warnOfScope(reply, meter, scope, catalog.ruleset)
     const userAgent = request.headers['user-agent'] ?? ''
     const [, language] = strictProviders.exec(userAgent) ?? []
     const translation = await translations.in(language ? shortFlagdFormat : flagdFormat).of(scope)
     const { items, environment } = translation
-    const etag = weakEtagOf(translation.state)
+    const etag = toWeakEtag(translation.state)
     reply.header('etag', etag).header('cache-control', revalidated)
     if (!userAgent.endsWith(preparation)) addWarning(reply, reportOmitted(scope, translation))
     if (matchesIfNoneMatch(request, etag)) return reply.code(304).send()

@@ -12,8 +12,8 @@ import { nodeTime } from '../../base/node-time.ts'
 import { secretPattern } from '../../catalog/access/api-keys.ts'
 import type { Catalog } from '../../catalog/ports.ts'
 import type { Config } from '../../config/config.ts'
-import { secretOf } from '../../http/access/guard.ts'
-import { impliedName } from '../../http/access/scope.ts'
+import { readSecret } from '../../http/access/guard.ts'
+import { findImpliedName } from '../../http/access/scope.ts'
 import { unsupported } from '../../http/compat/omitted-flags.ts'
 import type { TlsFiles } from '../../http/transport/limits.ts'
 import { createTlsIdentity, type Pem } from '../../http/transport/tls-identity.ts'
@@ -113,7 +113,7 @@ class FlagdDefinitions {
     if (response.statusCode === 304) return undefined
     const { rawPayload: json } = response
     if (response.statusCode !== 200) {
-      const lacksKey = response.statusCode === 401 && secretOf({ headers }) === undefined
+      const lacksKey = response.statusCode === 401 && readSecret({ headers }) === undefined
       throw new SyncError(codes.get(response.statusCode) ?? internal, lacksKey ? keyAdvice : response.json().detail)
     }
     // Compares bytes, because parsing all flags would take long.
@@ -153,10 +153,10 @@ class FlagdDefinitions {
     }
     const selector = extractSelector(call)
     const [namespace = '', environment = ''] = selector.split('|')
-    const key = this.#keys.authenticate(secretOf({ headers: readHeaders(call) }) ?? '', nodeTime.wallMs())
+    const key = this.#keys.authenticate(readSecret({ headers: readHeaders(call) }) ?? '', nodeTime.wallMs())
     const scope = {
-      namespace: namespace || impliedName(key?.namespaces),
-      environment: environment || impliedName(key?.environments),
+      namespace: namespace || findImpliedName(key?.namespaces),
+      environment: environment || findImpliedName(key?.environments),
     }
     const forget = this.#app.clients.addProvider({ address: readPeerAddress(call), ...scope })
     // The feed outlives the stream that has created it.

@@ -13,7 +13,7 @@ import { administeringAll, readingOverview } from '../../http/access/access.ts'
 import { addWarning } from '../../http/add-warning.ts'
 import { noteFeature } from '../../http/earlier-members.ts'
 import { invalid } from '../../http/openapi/operation.ts'
-import { warnOfOthers } from '../../http/routes/changes/environment-warnings.ts'
+import { warnOfNarrowScope } from '../../http/routes/changes/environment-warnings.ts'
 import { ackFields, instant, key, namespaceOrAll, namespaceOrWildcard, reason } from '../../http/schemas.ts'
 import type { App } from '../../http/types.ts'
 import type { Freeze, Freezes } from './freezes.ts'
@@ -97,7 +97,7 @@ export function freezeRoutes(app: App, freezes: Freezes, ruleset: Ruleset): void
           ...plannedSteps(namespaces.flatMap(ruleset.flags), freeze),
         ]
         addWarning(reply, ...warnings)
-        warnOfOthers(reply, ruleset, place, freezes.list())
+        warnOfNarrowScope(reply, ruleset, place, freezes.list())
         return freeze
       })
     },

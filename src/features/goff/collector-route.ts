@@ -6,8 +6,8 @@ import type { Scope } from '../../base/scope.ts'
 import type { TrackedOutcome } from '../../counters/outcome-observer.ts'
 import { exposureEvent } from '../../evaluation/model/names.ts'
 import { readingUnleash } from '../../http/access/access.ts'
-import { scopeOfRequest } from '../../http/access/scope.ts'
-import { clientLabel } from '../../http/access/sender.ts'
+import { resolveRequestScope } from '../../http/access/scope.ts'
+import { buildClientLabel } from '../../http/access/sender.ts'
 import { countReported, noteReport } from '../../http/compat/count-reported.ts'
 import { vendorQuery } from '../../http/compat/scope-query.ts'
 import { checkContext } from '../../http/evaluation/context.ts'
@@ -54,7 +54,7 @@ export function collectorRoute(app: App, deps: CollectorDeps): void {
     schema: { querystring: vendorQuery, body },
     bodyLimit: collectedBytesMax,
     async handler(request, reply) {
-      const scope = scopeOfRequest(request)
+      const scope = resolveRequestScope(request)
       noteReport(deps, 'goff', scope)
       const sent = request.body.events ?? []
       const counts = new Map<string, Map<string, number>>()
@@ -91,7 +91,7 @@ export function collectorRoute(app: App, deps: CollectorDeps): void {
       await forEachYielding([...counts], ([key, times]) => {
         const total = times.values().reduce((sum, count) => sum + count, 0)
         const countByVariation = (variations: object) => summed(times, variations)
-        countReported(deps, scope, { key, total, countByVariation }, clientLabel(request))
+        countReported(deps, scope, { key, total, countByVariation }, buildClientLabel(request))
       })
       // The providers treat 202 as an error.
       return reply.code(200).send({ ingestedContentCount: sent.length })

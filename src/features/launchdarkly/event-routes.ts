@@ -7,13 +7,13 @@ import { forEachYielding } from '../../base/pauses/yield-every.ts'
 import type { Scope } from '../../base/scope.ts'
 import type { Json } from '../../evaluation/model/model.ts'
 import type { Access } from '../../http/access/access.ts'
-import { scopeOfRequest } from '../../http/access/scope.ts'
-import { clientLabel } from '../../http/access/sender.ts'
+import { resolveRequestScope } from '../../http/access/scope.ts'
+import { buildClientLabel } from '../../http/access/sender.ts'
 import { countReported, noteReport } from '../../http/compat/count-reported.ts'
 import { vendorQuery } from '../../http/compat/scope-query.ts'
 import { RecentBatches } from '../../http/evaluation/repeated-reports.ts'
 import { prepareOutcomes, type SentOutcome } from '../../http/evaluation/tracked-events.ts'
-import { stepsAnItem } from '../../http/evaluation/work-budget.ts'
+import { stepsPerItem } from '../../http/evaluation/work-budget.ts'
 import type { RouteServices } from '../../http/services.ts'
 import { onClose } from '../../http/transport/on-close.ts'
 import type { App } from '../../http/types.ts'
@@ -75,7 +75,7 @@ export function eventRoutes(app: App, urls: readonly string[], access: Access, d
     let steps = 0
     let end = 0
     for (const outcome of outcomes) {
-      steps += deps.outcomes.countSteps({ ...scope, ...outcome }) + stepsAnItem
+      steps += deps.outcomes.countSteps({ ...scope, ...outcome }) + stepsPerItem
       if (steps > requestStepsMax) break
       end++
     }
@@ -108,7 +108,7 @@ export function eventRoutes(app: App, urls: readonly string[], access: Access, d
       preParsing: unpack,
       schema: { querystring: vendorQuery, body: z.unknown() },
       async handler(request, reply) {
-        const scope = scopeOfRequest(request)
+        const scope = resolveRequestScope(request)
         noteReport(deps, 'launchdarkly', scope)
         const events = [request.body].flat().filter(isObject)
         const findVariations = (key: string) => deps.catalog.ruleset.flag(scope.namespace, key)?.variations ?? {}
@@ -119,7 +119,7 @@ export function eventRoutes(app: App, urls: readonly string[], access: Access, d
           await prepareOutcomes(deps, request, scope, outcomes)()
           const summaries = events.filter(({ kind }) => kind === 'summary').map(readCounters)
           for (const summary of isUnsummarized && summaries.length === 0 ? [summarizeEvents(events)] : summaries)
-            await countSummary(scope, summary, clientLabel(request))
+            await countSummary(scope, summary, buildClientLabel(request))
         }
         const { 'x-launchdarkly-payload-id': id } = request.headers
         const name = JSON.stringify([request.caller?.id, scope.namespace, scope.environment, id])

@@ -1,6 +1,6 @@
 import { BoundedCache } from '../../base/cache/bounded-cache.ts'
 import { FlagsError } from '../../base/errors.ts'
-import { keyIdOf, secretOf } from '../../http/access/guard.ts'
+import { readKeyId, readSecret } from '../../http/access/guard.ts'
 import type { NodeView } from '../../http/ports.ts'
 import type { App } from '../../http/types.ts'
 
@@ -29,7 +29,7 @@ export function makeSdksRetry(app: App, node: Pick<NodeView, 'isStale'>): void {
   }
 
   app.setErrorHandler((error, request) => {
-    const secret = secretOf(request) ?? keyIdOf(request)
+    const secret = readSecret(request) ?? readKeyId(request)
     const isUnknown = error instanceof FlagsError && error.code === 'UNAUTHENTICATED'
     if (!isUnknown || secret === undefined || !mayReplicate(secret)) throw error
     throw new FlagsError('NOT_READY', 'The API key is unknown. Another node may have created it a moment ago.', {

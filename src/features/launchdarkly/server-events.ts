@@ -1,4 +1,4 @@
-import { sharedFrames } from '../../http/compat/shared-frames.ts'
+import { shareFrames } from '../../http/compat/shared-frames.ts'
 import { frameParts, frameText } from '../../http/stream/sse.ts'
 import type { Translation, TranslationChanges } from '../../translation/translation.ts'
 import { type ServerFlag, withVersion } from './launchdarkly-format.ts'
@@ -42,7 +42,7 @@ function* objectParts(texts: Iterable<readonly [key: string, text: string]>, ver
 }
 
 /** Returns the event for a server SDK that has last received this state: all flags, or each change. */
-export const serverFrameSince = sharedFrames<ServerFlag>({
+export const serverFrameSince = shareFrames<ServerFlag>({
   all: (all) => frameParts('put', all.state, putParts(all)),
   changed: (all, changes) => orderChanges(changes).map((change) => buildFrame(change, all)),
 })

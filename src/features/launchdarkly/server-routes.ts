@@ -1,16 +1,16 @@
 import { z } from 'zod'
 import { FlagsError } from '../../base/errors.ts'
 import { readingUnleash } from '../../http/access/access.ts'
-import { scopeOfRequest } from '../../http/access/scope.ts'
+import { resolveRequestScope } from '../../http/access/scope.ts'
 import { addWarning } from '../../http/add-warning.ts'
 import { type FollowDeps, followTranslation } from '../../http/compat/follow-state.ts'
 import type { ReportOmitted } from '../../http/compat/omitted-flags.ts'
-import { omittedFlagsReporter } from '../../http/compat/omitted-flags.ts'
+import { createOmittedFlagsReporter } from '../../http/compat/omitted-flags.ts'
 import type { PolledDeps } from '../../http/compat/polled-deps.ts'
 import { vendorQuery } from '../../http/compat/scope-query.ts'
-import { updatesBy } from '../../http/compat/shared-frames.ts'
+import { createUpdater } from '../../http/compat/shared-frames.ts'
 import { revalidated } from '../../http/server/cache-control.ts'
-import { matchesIfNoneMatch, weakEtagOf } from '../../http/server/etag.ts'
+import { matchesIfNoneMatch, toWeakEtag } from '../../http/server/etag.ts'
 import type { App } from '../../http/types.ts'
 import { sendJson } from '../../http/writes/writing.ts'
 import { launchDarklyFormat, withVersion } from './launchdarkly-format.ts'
@@ -24,7 +24,7 @@ export type ServerDeps = FollowDeps & PolledDeps
 export function serverRoutes(app: App, deps: ServerDeps): void {
   const { documents, logger, sdkUses } = deps
   const cache = deps.translations.in(launchDarklyFormat)
-  const reportOmitted = omittedFlagsReporter(
+  const reportOmitted = createOmittedFlagsReporter(
     (fields) => logger.warn(fields, 'omitted flags that launchdarkly SDKs do not support'),
     (scope) => sdkUses.note('launchdarkly', scope),
   )
@@ -38,9 +38,9 @@ export function serverRoutes(app: App, deps: ServerDeps): void {
     schema,
     exposeHeadRoute: false,
     async handler(request, reply) {
-      const scope = scopeOfRequest(request)
+      const scope = resolveRequestScope(request)
       addWarning(reply, reportOmitted(scope, await cache.of(scope)))
-      return followTranslation(request, reply, { cache, update: updatesBy(serverFrameSince) }, deps)
+      return followTranslation(request, reply, { cache, update: createUpdater(serverFrameSince) }, deps)
     },
   })
 
@@ -50,11 +50,11 @@ export function serverRoutes(app: App, deps: ServerDeps): void {
     config,
     schema,
     async handler(request, reply) {
-      const scope = scopeOfRequest(request)
+      const scope = resolveRequestScope(request)
       const all = await cache.of(scope)
-      reply.header('etag', weakEtagOf(all.state)).header('cache-control', revalidated)
+      reply.header('etag', toWeakEtag(all.state)).header('cache-control', revalidated)
       addWarning(reply, reportOmitted(scope, all))
-      if (matchesIfNoneMatch(request, weakEtagOf(all.state))) return reply.code(304).send()
+      if (matchesIfNoneMatch(request, toWeakEtag(all.state))) return reply.code(304).send()
       const name = `launchdarkly ${scope.namespace} ${all.environment}`
       return documents.send(request, reply, { name, version: all.state, parts: () => documentParts(all) })
     },
@@ -71,7 +71,7 @@ export function serverRoutes(app: App, deps: ServerDeps): void {
     config: uncounted,
     schema,
     async handler(request, reply) {
-      const scope = scopeOfRequest(request)
+      const scope = resolveRequestScope(request)
       const all = await cache.of(scope)
       addWarning(reply, reportOmitted(scope, all))
       const name = `launchdarkly flags ${scope.namespace} ${all.environment}`
@@ -87,7 +87,7 @@ export function serverRoutes(app: App, deps: ServerDeps): void {
       schema,
       async handler(request, reply) {
         const name = request.params['*']
-        const all = await cache.of(scopeOfRequest(request))
+        const all = await cache.of(resolveRequestScope(request))
         const text = kind === 'flags' ? all.items.get(name)?.text : all.segments.get(name)
         if (text !== undefined) return sendJson(reply, withVersion(text, getTranslationVersion(all)))
         const reason = all.missing.get(name)
@@ -112,7 +112,7 @@ function transferRoutes(app: App, deps: FollowDeps & PolledDeps, reportOmitted: 
     config,
     schema,
     async handler(request, reply) {
-      const scope = scopeOfRequest(request)
+      const scope = resolveRequestScope(request)
       const all = await cache.of(scope)
       addWarning(reply, reportOmitted(scope, all))
       const basis = request.query.basis === all.state ? all.state : undefined
@@ -129,7 +129,7 @@ function transferRoutes(app: App, deps: FollowDeps & PolledDeps, reportOmitted: 
     schema,
     exposeHeadRoute: false,
     async handler(request, reply) {
-      const scope = scopeOfRequest(request)
+      const scope = resolveRequestScope(request)
       addWarning(reply, reportOmitted(scope, await cache.of(scope)))
       const { basis } = request.query
       return followTranslation(request, reply, { cache, update: (all, sent) => transferUpdate(all, sent, basis) }, deps)

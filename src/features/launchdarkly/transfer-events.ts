@@ -1,5 +1,5 @@
 import type { Update } from '../../http/compat/follow-state.ts'
-import { sharedFrames } from '../../http/compat/shared-frames.ts'
+import { shareFrames } from '../../http/compat/shared-frames.ts'
 import { frameText } from '../../http/stream/sse.ts'
 import type { Translation } from '../../translation/translation.ts'
 import { type ServerFlag, withVersion } from './launchdarkly-format.ts'
@@ -68,7 +68,7 @@ function* formatEvents(events: Iterable<TransferEvent>, id: string): Generator<s
 }
 
 /** Returns the events for a stream that has last received the state `sent`: each change, or all flags. */
-const frameSince = sharedFrames<ServerFlag>({
+const frameSince = shareFrames<ServerFlag>({
   all: (all) => formatEvents(transferEvents(all, undefined), all.state),
   changed: (all, changes) =>
     formatEvents(

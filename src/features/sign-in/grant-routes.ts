@@ -6,7 +6,7 @@ import type { Catalog } from '../../catalog/ports.ts'
 import { administeringAll } from '../../http/access/access.ts'
 import { addWarning } from '../../http/add-warning.ts'
 import { invalid, missing } from '../../http/openapi/operation.ts'
-import { unusedNames } from '../../http/routes/access/unused-names.ts'
+import { findUnusedNames } from '../../http/routes/access/unused-names.ts'
 import { ackFields, line, reason } from '../../http/schemas.ts'
 import type { RouteServices } from '../../http/services.ts'
 import type { App } from '../../http/types.ts'
@@ -84,7 +84,7 @@ export function grantRoutes(app: App, deps: GrantsDeps): void {
 
 /** Returns why a grant does not give the expected access: a typo, or a node without sign-in. */
 function grantWarnings(ruleset: Catalog['ruleset'], grant: NewGrant, hasSignIn: boolean): readonly string[] {
-  const { namespaces, environments } = unusedNames(ruleset, grant)
+  const { namespaces, environments } = findUnusedNames(ruleset, grant)
   return [
     ...(grant.issuer === undefined && !hasSignIn
       ? ['people cannot sign in at this node: set FLAGS_SIGN_IN_ISSUER']

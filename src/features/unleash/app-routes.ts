@@ -2,7 +2,7 @@ import { z } from 'zod'
 import type { Evaluation, EvaluationContext } from '../../evaluation/model/model.ts'
 import type { Ruleset } from '../../evaluation/ruleset/ruleset.ts'
 import { evaluatingOfrep } from '../../http/access/access.ts'
-import { rulesetFor } from '../../http/access/ruleset-for.ts'
+import { restrictRuleset } from '../../http/access/ruleset-for.ts'
 import type { AppRoute, EvaluatedDocument } from '../../http/compat/app-routes.ts'
 import { createAppRoute } from '../../http/compat/app-routes.ts'
 import { vendorQuery } from '../../http/compat/scope-query.ts'
@@ -54,7 +54,7 @@ export function withEnvironmentAsField(query: Query): Query {
 }
 
 function selectFormat(all: Ruleset, { caller, scope }: ClientRequest, wantsAll: boolean): EvaluatedDocument {
-  const ruleset = rulesetFor(all, caller)
+  const ruleset = restrictRuleset(all, caller)
   return {
     name: wantsAll ? 'unleash all' : 'unleash enabled',
     ruleset,

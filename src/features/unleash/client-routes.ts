@@ -1,25 +1,25 @@
 import type { IncomingHttpHeaders } from 'node:http'
 import { FlagsError } from '../../base/errors.ts'
 import { readingUnleash } from '../../http/access/access.ts'
-import { scopeOfRequest } from '../../http/access/scope.ts'
+import { resolveRequestScope } from '../../http/access/scope.ts'
 import { joinWarnings } from '../../http/add-warning.ts'
 import { type FollowDeps, followTranslation } from '../../http/compat/follow-state.ts'
-import { omittedFlagsReporter } from '../../http/compat/omitted-flags.ts'
+import { createOmittedFlagsReporter } from '../../http/compat/omitted-flags.ts'
 import { vendorQuery } from '../../http/compat/scope-query.ts'
-import { updatesBy } from '../../http/compat/shared-frames.ts'
+import { createUpdater } from '../../http/compat/shared-frames.ts'
 import { notePoll } from '../../http/evaluation/all-flags.ts'
 import type {
   ClientRequest,
   ClientResponse,
   ClientRoute,
   ClientServices,
-  Later,
+  Continuation,
 } from '../../http/evaluation/client-route.ts'
 import { addClientRoutes } from '../../http/evaluation/client-route.ts'
 import { scopeWarning } from '../../http/evaluation/warnings.ts'
 import { revalidated } from '../../http/server/cache-control.ts'
-import { matchesIfNoneMatch, weakEtagOf } from '../../http/server/etag.ts'
-import type { Packed } from '../../http/server/response-cache.ts'
+import { matchesIfNoneMatch, toWeakEtag } from '../../http/server/etag.ts'
+import type { EncodedDocument } from '../../http/server/response-cache.ts'
 import type { RouteServices } from '../../http/services.ts'
 import type { App } from '../../http/types.ts'
 import { sendJson } from '../../http/writes/writing.ts'
@@ -67,22 +67,22 @@ export function unleashClientRoutes(app: App, deps: UnleashClientDeps): void {
   const withSegments = translations.in(unleashFormat)
   const inline = translations.in(inlineUnleashFormat)
   const selectCache = (headers: IncomingHttpHeaders) => (knowsSegments(headers) ? withSegments : inline)
-  const reportOmitted = omittedFlagsReporter(
+  const reportOmitted = createOmittedFlagsReporter(
     (fields) => logger.warn(fields, 'omitted flags that unleash SDKs do not support'),
     (scope) => sdkUses.note('unleash', scope),
   )
 
   /** Workers do not serve these routes, because only the main thread has translations. */
   function createPollRoute(url: string, partsOf: typeof featuresParts): ClientRoute {
-    function poll(request: ClientRequest): ClientResponse | Later {
+    function poll(request: ClientRequest): ClientResponse | Continuation {
       const { scope, headers, caller, address: ip } = request
       const startedMs = performance.now()
       const cache = selectCache(headers)
       const known = cache.known(scope)
-      if (known && matchesIfNoneMatch(request, weakEtagOf(known.state))) return respond(request, known, null, startedMs)
+      if (known && matchesIfNoneMatch(request, toWeakEtag(known.state))) return respond(request, known, null, startedMs)
       return async () => {
         const all = await cache.of(scope)
-        if (matchesIfNoneMatch(request, weakEtagOf(all.state))) return respond(request, all, null, startedMs)
+        if (matchesIfNoneMatch(request, toWeakEtag(all.state))) return respond(request, all, null, startedMs)
         // One response can take at most half of the budget.
         if (cache === inline) checkInlineSize(all, budgets.answers.max / 2)
         const segments = cache === inline ? noSegments : all.segments
@@ -98,12 +98,12 @@ export function unleashClientRoutes(app: App, deps: UnleashClientDeps): void {
   function respond(
     request: ClientRequest,
     all: Translation<unknown>,
-    document: Packed | null,
+    document: EncodedDocument | null,
     startedMs: number,
   ): ClientResponse {
     const { scope } = request
     const headers: Record<string, string> = {
-      etag: weakEtagOf(all.state),
+      etag: toWeakEtag(all.state),
       'cache-control': revalidated,
       'unleash-client-spec': specification,
     }
@@ -129,7 +129,7 @@ export function unleashClientRoutes(app: App, deps: UnleashClientDeps): void {
     schema: { querystring: vendorQuery },
     async handler(request, reply) {
       const { name } = request.params
-      const { items, missing } = await inline.of(scopeOfRequest(request))
+      const { items, missing } = await inline.of(resolveRequestScope(request))
       const feature = items.get(name)
       if (feature) return sendJson(reply, serializeFeature(feature))
       const reason = missing.get(name)
@@ -145,6 +145,6 @@ export function unleashClientRoutes(app: App, deps: UnleashClientDeps): void {
     exposeHeadRoute: false,
     // Streams are newer than segments, so all their clients know them.
     handler: (request, reply) =>
-      followTranslation(request, reply, { cache: withSegments, update: updatesBy(frameSince) }, deps),
+      followTranslation(request, reply, { cache: withSegments, update: createUpdater(frameSince) }, deps),
   })
 }

@@ -4,7 +4,7 @@ import { validatedTokensMax } from '../../base/limits.ts'
 import { nodeTime } from '../../base/node-time.ts'
 import { open } from '../../http/access/access.ts'
 import type { Caller, Callers } from '../../http/access/callers.ts'
-import { impliedName } from '../../http/access/scope.ts'
+import { findImpliedName } from '../../http/access/scope.ts'
 import { checkReady } from '../../http/routes/health.ts'
 import type { RouteServices } from '../../http/services.ts'
 import type { App } from '../../http/types.ts'
@@ -95,5 +95,5 @@ function findCaller(callers: Callers, token: string, nowMs: number, from: { read
 
 function toEdgeToken(token: string, { role, browser, environments, namespaces }: Caller): z.infer<typeof edgeToken> {
   const type = browser ? 'frontend' : role === 'admin' ? 'admin' : 'backend'
-  return { token, type, environment: impliedName(environments), projects: [...(namespaces ?? ['*'])] }
+  return { token, type, environment: findImpliedName(environments), projects: [...(namespaces ?? ['*'])] }
 }

@@ -1,6 +1,6 @@
 import { unleashHydrationBytesMax } from '../../base/limits.ts'
 import { nodeTime } from '../../base/node-time.ts'
-import { sharedFrames } from '../../http/compat/shared-frames.ts'
+import { shareFrames } from '../../http/compat/shared-frames.ts'
 import { frameText } from '../../http/stream/sse.ts'
 import type { Translation, TranslationChanges } from '../../translation/translation.ts'
 import { type ServerFeature, serializeFeature } from './sdk-format.ts'
@@ -60,7 +60,7 @@ function eventId(): number {
  * Returns the next frame for a stream at this state. Splits long content into several events, because the Python and
  * Ruby SDKs cannot fall back to polling.
  */
-export const frameSince = sharedFrames<ServerFeature>({
+export const frameSince = shareFrames<ServerFeature>({
   *all(all, isFirst) {
     const parts = inParts(listDefinitions(all), ({ text }) => text)
     const first = parts.next().value ?? []

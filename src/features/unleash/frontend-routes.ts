@@ -2,9 +2,9 @@ import type { FastifyReply, FastifyRequest } from 'fastify'
 import { flagNotFound } from '../../base/errors.ts'
 import { nodeTime } from '../../base/node-time.ts'
 import { toAnonymousCount } from '../../counters/metering/anonymous-count.ts'
-import { rulesetFor } from '../../http/access/ruleset-for.ts'
-import { scopeOfRequest } from '../../http/access/scope.ts'
-import { askerOf } from '../../http/access/sender.ts'
+import { restrictRuleset } from '../../http/access/ruleset-for.ts'
+import { resolveRequestScope } from '../../http/access/scope.ts'
+import { describeSender } from '../../http/access/sender.ts'
 import { vendorQuery } from '../../http/compat/scope-query.ts'
 import type { ClientServices } from '../../http/evaluation/client-route.ts'
 import { addClientRoutes, toClientRequest } from '../../http/evaluation/client-route.ts'
@@ -30,9 +30,9 @@ export function unleashFrontendRoutes(app: App, deps: ClientServices): void {
     config: frontendConfig,
     schema: { querystring: vendorQuery },
     handler(request, reply) {
-      const scope = scopeOfRequest(request)
+      const scope = resolveRequestScope(request)
       const { name } = request.params
-      const ruleset = rulesetFor(catalog.ruleset, request.caller)
+      const ruleset = restrictRuleset(catalog.ruleset, request.caller)
       const flag = ruleset.find(scope.namespace, scope.environment, name)
       if (!flag) {
         meter.countMissing({ ...scope, key: name })
@@ -42,7 +42,7 @@ export function unleashFrontendRoutes(app: App, deps: ClientServices): void {
       const nowMs = nodeTime.wallMs()
       anonymous.add(scope, toAnonymousCount(context), nowMs)
       const evaluation = flag.evaluate(context, nowMs)
-      meter.count(flag, evaluation, { context, nowMs, ...askerOf(request) })
+      meter.count(flag, evaluation, { context, nowMs, ...describeSender(request) })
       return reply.send(toToggle(name, evaluation, ruleset.flag(scope.namespace, name)?.tags))
     },
   })

@@ -8,8 +8,8 @@ import type { Scope } from '../../base/scope.ts'
 import { getEffectiveSettings } from '../../evaluation/model/effective-settings.ts'
 import type { Json } from '../../evaluation/model/model.ts'
 import type { Access } from '../../http/access/access.ts'
-import { scopeOfRequest } from '../../http/access/scope.ts'
-import { clientLabel } from '../../http/access/sender.ts'
+import { resolveRequestScope } from '../../http/access/scope.ts'
+import { buildClientLabel } from '../../http/access/sender.ts'
 import { type CountDeps, countReported } from '../../http/compat/count-reported.ts'
 import { vendorQuery } from '../../http/compat/scope-query.ts'
 import type { App } from '../../http/types.ts'
@@ -49,7 +49,7 @@ const metricsBody = z.looseObject({ bucket: z.looseObject({ toggles }).nullish()
 export function unleashReportRoutes(app: App, { access, catalog, meter, onReport }: UnleashReportDeps): void {
   const config = { access, client: 'Unleash SDK', reports: true, undocumented: 'for the SDKs of Unleash' } as const
   const accepted = (reply: FastifyReply) => {
-    onReport?.(scopeOfRequest(reply.request))
+    onReport?.(resolveRequestScope(reply.request))
     return reply.code(202).send()
   }
 
@@ -67,11 +67,11 @@ export function unleashReportRoutes(app: App, { access, catalog, meter, onReport
     config,
     schema: { querystring: vendorQuery, body: metricsBody },
     async handler(request, reply) {
-      const scope = scopeOfRequest(request)
+      const scope = resolveRequestScope(request)
       // A node has no more flags than one import can contain. Larger reports are truncated, because SDKs discard a
       // rejected one.
       const reported = Object.entries(request.body.bucket?.toggles ?? {}).slice(0, importedAtOnceMax)
-      await forEachYielding(reported, ([key, counts]) => count(scope, key, counts, clientLabel(request)))
+      await forEachYielding(reported, ([key, counts]) => count(scope, key, counts, buildClientLabel(request)))
       return accepted(reply)
     },
   })

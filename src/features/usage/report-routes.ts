@@ -1,7 +1,7 @@
 import { z } from 'zod'
 import { keyCharactersMax, reportedCountsMax, reportedTimesMax } from '../../base/limits.ts'
 import { evaluating } from '../../http/access/access.ts'
-import { clientLabel } from '../../http/access/sender.ts'
+import { buildClientLabel } from '../../http/access/sender.ts'
 import { newFlag } from '../../http/openapi/examples.ts'
 import { instant, scopeQuery } from '../../http/schemas.ts'
 import type { RouteServices } from '../../http/services.ts'
@@ -58,7 +58,7 @@ export function usageReportsRoute(
     async handler(request, reply) {
       const { client, sequence, counts } = request.body
       const isNew = await reports.take(`${request.caller?.id ?? ''}|${client}`, sequence)
-      if (isNew) for (const one of counts) count(request.query, one, clientLabel(request))
+      if (isNew) for (const one of counts) count(request.query, one, buildClientLabel(request))
       return reply.code(202).send({ counted: isNew })
     },
   })

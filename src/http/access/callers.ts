@@ -5,13 +5,20 @@ import { authenticatedKeysMax } from '../../base/limits.ts'
 import type { Catalog } from '../../catalog/ports.ts'
 import type { Authenticator, Caller } from './authenticator.ts'
 import { admin, type Credential, Credentials, type CredentialsDeps } from './credentials.ts'
-import { Guesses } from './guesses.ts'
+import { FailedAuthentications } from './guesses.ts'
 import type { Logins } from './logins.ts'
 import type { RateWindows } from './rate-limit.ts'
-import { endMsOf, holds, lastHour, makeStreamToken, readStreamToken, type StreamToken } from './stream-tokens.ts'
+import {
+  computeExpiryHour,
+  computeExpiryMs,
+  isValidStreamToken,
+  makeStreamToken,
+  readStreamToken,
+  type StreamToken,
+} from './stream-tokens.ts'
 
 export type { Caller } from './authenticator.ts'
-export type { Credential, RateLimitOf } from './credentials.ts'
+export type { Credential, DefaultRateLimit } from './credentials.ts'
 
 /** Verifies API keys, sessions and stream tokens. */
 export interface Callers {
@@ -64,7 +71,7 @@ export interface CallersDeps extends CredentialsDeps {
 export function createCallers(deps: CallersDeps): Callers {
   const { adminKey, keys, authenticator, logins } = deps
   const known = new BoundedCache<string, Credential>(authenticatedKeysMax)
-  const guesses = new Guesses()
+  const guesses = new FailedAuthentications()
   const credentials = new Credentials(deps)
   const adminHash = sha256(adminKey)
   const signingKeyOf = createSigningKeys(deps)
@@ -116,7 +123,7 @@ export function createCallers(deps: CallersDeps): Callers {
       const signingKey = signingKeyOf(id, nowMs)
       if (!signingKey) return undefined
       const last = tokens.get(id)
-      const hour = lastHour(nowMs)
+      const hour = computeExpiryHour(nowMs)
       if (last?.hour === hour) return last.token
       const token = makeStreamToken(id, signingKey, nowMs)
       tokens.set(id, { hour, token })
@@ -126,7 +133,7 @@ export function createCallers(deps: CallersDeps): Callers {
     authenticateToken(text, nowMs) {
       const token = readStreamToken(text)
       const signingKey = token && signingKeyOf(token.keyId, nowMs)
-      if (!signingKey || !holds(token, signingKey, nowMs)) throw endedToken()
+      if (!signingKey || !isValidStreamToken(token, signingKey, nowMs)) throw endedToken()
       const existing = keys.find(token.keyId, nowMs)
       return byToken(existing ? credentials.ofKey(existing.key) : credentials.ofAdmin(), token)
     },
@@ -174,7 +181,7 @@ function createSigningKeys({ adminKey, keys }: Pick<CallersDeps, 'adminKey' | 'k
 }
 
 function byToken(credential: Credential, token: StreamToken): Credential {
-  const expiresAtMs = Math.min(credential.expiresAtMs, endMsOf(token))
+  const expiresAtMs = Math.min(credential.expiresAtMs, computeExpiryMs(token))
   return { ...credential, expiresAtMs, caller: { ...credential.caller, byToken: true } }
 }
 

@@ -19,11 +19,11 @@ export interface Credential {
 }
 
 /** Returns a role's default requests per minute, for keys without their own limit. 0 means unlimited. */
-export type RateLimitOf = (role: Role) => number
+export type DefaultRateLimit = (role: Role) => number
 
 export interface CredentialsDeps {
   /** For keys without a limit of their own. */
-  readonly rateLimitOf: RateLimitOf
+  readonly getDefaultRateLimit: DefaultRateLimit
   /** For the admin key. 0 means no limit. */
   readonly adminRateLimitPerMinute: number
 }
@@ -45,7 +45,7 @@ export class Credentials {
 
   ofKey(key: CallerKey): Credential {
     const expiresAtMs = key.expiresAt === undefined ? Number.POSITIVE_INFINITY : Date.parse(key.expiresAt)
-    return this.#create(key, key.rateLimit ?? this.#limits.rateLimitOf(key.role), expiresAtMs)
+    return this.#create(key, key.rateLimit ?? this.#limits.getDefaultRateLimit(key.role), expiresAtMs)
   }
 
   /** `key` is the one of the login, and undefined if it was revoked. */
@@ -56,7 +56,7 @@ export class Credentials {
 
   ofIdentity({ caller, expiresAtMs, use }: Identity, nowMs: number): Credential {
     if (use !== undefined) this.windows.noteUse(use, nowMs)
-    return this.#create(caller, this.#limits.rateLimitOf(caller.role), expiresAtMs)
+    return this.#create(caller, this.#limits.getDefaultRateLimit(caller.role), expiresAtMs)
   }
 
   #create(caller: Caller, limit: number, expiresAtMs: number): Credential {

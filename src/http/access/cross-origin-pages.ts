@@ -42,15 +42,17 @@ function isForPages(access: Access): boolean {
 /** Returns a function that throws FORBIDDEN for requests of foreign websites. */
 function createCheck(node: Pick<NodeView, 'members'>, settings: Settings): (headers: IncomingHttpHeaders) => void {
   const { insecure = false, tls } = settings
-  const ownName = nameIn(settings.publicUrl ?? '')
+  const ownName = parseHostname(settings.publicUrl ?? '')
 
   function isKnown(name: string): boolean {
     if (isLocal(name) || name === ownName) return true
-    return node.members().some(({ url, publicUrl }) => nameIn(url) === name || nameIn(publicUrl ?? '') === name)
+    return node
+      .members()
+      .some(({ url, publicUrl }) => parseHostname(url) === name || parseHostname(publicUrl ?? '') === name)
   }
 
   return ({ host, origin, 'sec-fetch-site': site }) => {
-    const name = host === undefined ? undefined : nameIn(`http://${host}`)
+    const name = host === undefined ? undefined : parseHostname(`http://${host}`)
     // Operators of open networks choose any names.
     if (name !== undefined && !insecure && !tls && !isKnown(name)) {
       const message = `This node has no admin key, and does not know its name ${name}. Use its address, or set --public-url or an admin key.`
@@ -58,7 +60,7 @@ function createCheck(node: Pick<NodeView, 'members'>, settings: Settings): (head
     }
     // Only browsers send this header, and pages cannot change it. A proxy can have changed the host.
     if (origin === undefined || site === 'same-origin') return
-    const from = nameIn(origin)
+    const from = parseHostname(origin)
     const isWebsite = origin === 'null' || /^https?:/.test(origin)
     if (!isWebsite || (from !== undefined && (from === name || isKnown(from)))) return
     const message = `This node has no admin key, and rejects requests from ${origin}. If that is this node's dashboard, set --public-url. Otherwise set an admin key.`
@@ -73,7 +75,7 @@ function isLocal(name: string): boolean {
 }
 
 /** Returns the host name of a URL, without the brackets of IPv6. */
-function nameIn(url: string): string | undefined {
+function parseHostname(url: string): string | undefined {
   if (!URL.canParse(url)) return undefined
   return new URL(url).hostname.replace(/^\[|\]$|\.$/g, '')
 }

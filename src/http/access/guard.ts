@@ -11,7 +11,7 @@ import type { App } from '../types.ts'
 import type { Access, RequiredRole } from './access.ts'
 import type { Caller, Callers, Credential } from './callers.ts'
 import { countRequest } from './rate-limit.ts'
-import { confine, implyScope } from './scope.ts'
+import { confineRequest, implyScope } from './scope.ts'
 import { hasRole, selectGrants } from './select-grants.ts'
 
 declare module 'fastify' {
@@ -37,7 +37,7 @@ declare module 'fastify' {
  * Without `callers`, the node is open and just warns that it ignores keys. `beforeRejecting` can replace the error for
  * an unknown key with a retryable one, because a starting node may not have received the key yet.
  */
-export function guard(
+export function guardRoutes(
   app: App,
   callers: Callers | undefined,
   keys: KnownKeys,
@@ -68,12 +68,12 @@ export function guard(
       try {
         check(request, reply)
       } catch (error) {
-        if (request.caller === null && secretOf(request) !== undefined) beforeRejecting?.(request)
+        if (request.caller === null && readSecret(request) !== undefined) beforeRejecting?.(request)
         throw error
       }
     }
     const hook: onRequestHookHandler = (request, reply, done) => {
-      const verified = callers.verifyJob(secretOf(request) ?? '', nodeTime.wallMs(), request)
+      const verified = callers.verifyJob(readSecret(request) ?? '', nodeTime.wallMs(), request)
       if (verified) {
         verified.then(() => admit(request, reply)).then(() => done(), done)
         return
@@ -92,8 +92,8 @@ type KnownKeys = Pick<Catalog['keys'], 'authenticate' | 'find'>
 
 function ignoringKeys(access: Access, keys: KnownKeys): onRequestHookHandler {
   return (request, reply, done) => {
-    const secret = secretOf(request)
-    const id = access.takesKeyId && keyIdOf(request)
+    const secret = readSecret(request)
+    const id = access.takesKeyId && readKeyId(request)
     const nowMs = nodeTime.wallMs()
     // Like the fast path, this recognizes only secrets with an id.
     const known = secret !== undefined && secretPattern.test(secret) ? keys.authenticate(secret, nowMs) : undefined
@@ -142,7 +142,7 @@ function admission(callers: Callers, access: Access, role: Exclude<RequiredRole,
         'Browser keys cannot read user ids, because all visitors of the page can read the key. Use a server key.',
       )
     }
-    confine(request, access, caller)
+    confineRequest(request, access, caller)
   }
 
   return (request, reply) => {
@@ -172,11 +172,11 @@ function authenticate(
   callers: Callers,
   nowMs: number,
 ): Credential {
-  const secret = secretOf(request)
+  const secret = readSecret(request)
   if (secret !== undefined) return callers.authenticate(secret, nowMs, request)
   const token = takesToken && (request.query as { readonly token?: unknown }).token
   if (typeof token === 'string') return callers.authenticateToken(token, nowMs)
-  const id = takesKeyId && keyIdOf(request)
+  const id = takesKeyId && readKeyId(request)
   if (id) return callers.authenticatePage(id, nowMs)
   throw new FlagsError('UNAUTHENTICATED', 'Send an API key, as X-API-Key: KEY or Authorization: Bearer KEY.')
 }
@@ -185,34 +185,34 @@ function authenticate(
  * Returns the credential of a key that was accepted before, if it may call the route. Returns undefined if only the
  * full check can decide. Does not check the scope.
  */
-export function recall(
+export function findCachedCredential(
   callers: Pick<Callers, 'recall' | 'recallPage'>,
   { headers, keyId }: { readonly headers: IncomingHttpHeaders; readonly keyId?: string | undefined },
   { role, shows }: Access,
   nowMs: number,
 ): Credential | undefined {
-  const secret = secretOf({ headers })
+  const secret = readSecret({ headers })
   const credential = secret === undefined ? keyId && callers.recallPage(keyId, nowMs) : callers.recall(secret, nowMs)
   if (!credential || credential.rank < roles.indexOf(role as Role)) return undefined
   return sees(credential.caller, shows) ? credential : undefined
 }
 
 /** Reads a browser key's ID from the URL, on routes with `takesKeyId`. */
-export function keyIdOf({ params, query }: Pick<FastifyRequest, 'params' | 'query'>): string | undefined {
+export function readKeyId({ params, query }: Pick<FastifyRequest, 'params' | 'query'>): string | undefined {
   const id = (params as { readonly id?: string }).id ?? (query as { readonly auth?: unknown }).auth
   return typeof id === 'string' ? id : undefined
 }
 
 /** Returns the API key from the headers. */
-export function secretOf({ headers }: { readonly headers: IncomingHttpHeaders }): string | undefined {
+export function readSecret({ headers }: { readonly headers: IncomingHttpHeaders }): string | undefined {
   const key = headers['x-api-key']
   if (typeof key === 'string') return key
   const { authorization } = headers
-  return authorization === undefined ? undefined : keyIn(authorization.trim())
+  return authorization === undefined ? undefined : parseAuthorization(authorization.trim())
 }
 
 /** Accepts `Bearer KEY`. Unleash's SDKs send only the key, and LaunchDarkly's SDK for iOS sends `api_key KEY`. */
-function keyIn(authorization: string): string | undefined {
+function parseAuthorization(authorization: string): string | undefined {
   const key = authorization.replace(/^(?:bearer|api_key) \s*/i, '')
   return /\s/.test(key) ? undefined : key
 }
@@ -232,7 +232,7 @@ function lacksRole(caller: Caller, role: Role, what: string): FlagsError {
 }
 
 /** Returns the author of a change for the history. */
-export function actorOf(request: FastifyRequest): Actor {
+export function identifyActor(request: FastifyRequest): Actor {
   const { id, name } = request.caller ?? { id: 'anonymous', name: 'anonymous' }
   return { id, name, from: request.ip }
 }

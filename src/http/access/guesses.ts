@@ -15,7 +15,7 @@ interface Client {
 }
 
 /** Counts failed authentications per address. Resolving an address is slow, so that only happens after a failure. */
-export class Guesses {
+export class FailedAuthentications {
   // A service that keeps sending a revoked key must not lock out the admin at the same address.
   readonly #rejected = new BoundedCache<string, true>(rejectedSecretsMax)
   readonly #failures = new RateWindows(failingNetworksMax)

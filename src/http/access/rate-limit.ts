@@ -49,7 +49,10 @@ export class RateWindow {
 const quietLimitMin = 60_000
 
 /** True if the next request is within the limit and needs no `RateLimit-*` headers. */
-export function isQuiet({ limit, window }: { readonly limit: number; readonly window: RateWindow }, nowMs: number) {
+export function isWellWithinLimit(
+  { limit, window }: { readonly limit: number; readonly window: RateWindow },
+  nowMs: number,
+) {
   return limit === 0 || (limit >= quietLimitMin && window.used(nowMs) < limit / 2)
 }
 

@@ -10,7 +10,7 @@ const pageRulesets = new WeakMap<Ruleset, Ruleset>()
  * Returns the ruleset that a key may receive. Everything that sends rules or values must use it: browser keys never
  * receive flags with `availableTo: ["server"]`.
  */
-export function rulesetFor(ruleset: Ruleset, caller: Pick<KeyHolder, 'browser'> | null): Ruleset {
+export function restrictRuleset(ruleset: Ruleset, caller: Pick<KeyHolder, 'browser'> | null): Ruleset {
   if (!caller?.browser) return ruleset
   let own = pageRulesets.get(ruleset)
   if (!own) {
@@ -24,7 +24,7 @@ function withoutServerFlags(ruleset: Ruleset): Ruleset {
   /** Keyed by the original list, which every change replaces. */
   const lists = new WeakMap<readonly unknown[], readonly unknown[]>()
   const isVisible = (flag: Flag | undefined) => flag !== undefined && isAvailableToBrowsers(flag)
-  function visibleIn<T extends Flag | CompiledFlag>(flags: readonly T[]): readonly T[] {
+  function filterVisible<T extends Flag | CompiledFlag>(flags: readonly T[]): readonly T[] {
     const existing = lists.get(flags) as readonly T[] | undefined
     if (existing) return existing
     const visible = flags.filter(({ namespace, key }) => isVisible(ruleset.flag(namespace, key)))
@@ -36,11 +36,11 @@ function withoutServerFlags(ruleset: Ruleset): Ruleset {
     ...ruleset,
     find: (namespace, environment, key) =>
       isVisible(ruleset.flag(namespace, key)) ? ruleset.find(namespace, environment, key) : undefined,
-    all: (namespace, environment) => visibleIn(ruleset.all(namespace, environment)),
+    all: (namespace, environment) => filterVisible(ruleset.all(namespace, environment)),
     flag(namespace, key) {
       const flag = ruleset.flag(namespace, key)
       return isVisible(flag) ? flag : undefined
     },
-    flags: (namespace) => visibleIn(ruleset.flags(namespace)),
+    flags: (namespace) => filterVisible(ruleset.flags(namespace)),
   }
 }

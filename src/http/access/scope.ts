@@ -4,7 +4,7 @@ import type { Confinement } from '../../base/confinement.ts'
 import { FlagsError } from '../../base/errors.ts'
 import type { Scope } from '../../base/scope.ts'
 import type { KeyHolder } from '../../catalog/audit-log/permissions.ts'
-import { type Query, scopeHeader, single } from '../query.ts'
+import { type Query, readSingleParameter, scopeHeader } from '../query.ts'
 import type { Access, ScopeSource } from './access.ts'
 
 interface ScopeSources {
@@ -18,9 +18,9 @@ interface ScopeSources {
  * Returns the requested namespace and environment. Throws MALFORMED if a value is repeated or empty, since an empty one
  * points to an unset variable in the client.
  */
-export function scopeOf(query: Query, { headers = {}, key = {} }: ScopeSources = {}): Scope {
+export function resolveScope(query: Query, { headers = {}, key = {} }: ScopeSources = {}): Scope {
   const part = (name: keyof Scope, allowed: readonly string[] | undefined) => {
-    const value = single(query, name) ?? scopeHeader(headers, name) ?? impliedName(allowed)
+    const value = readSingleParameter(query, name) ?? scopeHeader(headers, name) ?? findImpliedName(allowed)
     if (value) return value
     throw new FlagsError('MALFORMED', `The ${name} is empty. Set it, or omit it for "default".`, {
       faults: [{ path: `query.${name}`, message: 'is empty' }],
@@ -32,20 +32,20 @@ export function scopeOf(query: Query, { headers = {}, key = {} }: ScopeSources =
 /**
  * Returns the namespace or environment to use when a request names none. `allowed` lists those that its key permits.
  */
-export function impliedName(allowed: readonly string[] | undefined): string {
+export function findImpliedName(allowed: readonly string[] | undefined): string {
   return allowed?.length === 1 ? (allowed[0] as string) : 'default'
 }
 
 /** Returns a request's scope, on routes that also accept it in headers. */
-export function scopeOfRequest({ query, headers }: FastifyRequest): Scope {
-  return scopeOf(query as Query, { headers })
+export function resolveRequestScope({ query, headers }: FastifyRequest): Scope {
+  return resolveScope(query as Query, { headers })
 }
 
 /**
  * Restricts a request to the namespaces and environments of its key, before anything but the URL is parsed. Adds a
  * missing parameter if the key allows only one value. Throws FORBIDDEN, or MALFORMED for a repeated parameter.
  */
-export function confine(
+export function confineRequest(
   request: FastifyRequest,
   access: Access,
   { namespaces, environments, scopes }: Confinement & Pick<KeyHolder, 'scopes'>,
@@ -57,8 +57,8 @@ export function confine(
 }
 
 /**
- * Fills in missing parameters like `confine`, but never rejects. A node without an admin key accepts every request, and
- * this gives applications the same values there as on nodes that check keys.
+ * Fills in missing parameters like `confineRequest`, but never rejects. A node without an admin key accepts every
+ * request, and this gives applications the same values there as on nodes that check keys.
  */
 export function implyScope(request: FastifyRequest, access: Access, key: Confinement): void {
   const query = request.query as Record<string, Query[string]>
@@ -81,9 +81,10 @@ function limit(
   // A shortcut for ordinary evaluations, where the code below would take half of the time of the key check. A missing
   // parameter means `default`.
   if (reach === 'default' && allowed[0] === 'default' && query[name] === undefined) return
-  const named = single(query, name) ?? (reach === 'header' ? scopeHeader(request.headers, name) : undefined)
+  const named =
+    readSingleParameter(query, name) ?? (reach === 'header' ? scopeHeader(request.headers, name) : undefined)
   if (named === undefined && reach === 'all' && allowed.length > 1) return
-  const meant = named ?? impliedName(allowed)
+  const meant = named ?? findImpliedName(allowed)
   const next = named === undefined ? ` Set \`${name}\` to one of them.` : ''
   if (!allowed.includes(meant)) throw outside(request, `The request is for the ${name} ${meant}`, name, allowed, next)
   // The route then uses the value that was checked, not a default of its own.

@@ -5,11 +5,11 @@ import type { Role } from '../../base/roles.ts'
 import { roles } from '../../base/roles.ts'
 import { Permissions } from '../../catalog/audit-log/permissions.ts'
 import type { Query } from '../query.ts'
-import { scopeHeader, single } from '../query.ts'
+import { readSingleParameter, scopeHeader } from '../query.ts'
 import type { Access } from './access.ts'
 import { identifying } from './access.ts'
 import type { Caller, GrantedRights } from './authenticator.ts'
-import { impliedName } from './scope.ts'
+import { findImpliedName } from './scope.ts'
 
 /**
  * Narrows a caller with several grants to those that have the required role, so that the rest of the API can treat it
@@ -22,11 +22,12 @@ export function selectGrants(request: FastifyRequest, access: Access, caller: Ca
   const findNamed = (name: 'namespace' | 'environment') =>
     access[name] === 'none' || access[name] === 'whole'
       ? undefined
-      : (single(query as Query, name) ?? (access[name] === 'header' ? scopeHeader(request.headers, name) : undefined))
+      : (readSingleParameter(query as Query, name) ??
+        (access[name] === 'header' ? scopeHeader(request.headers, name) : undefined))
   const findMeant = (name: 'namespace' | 'environment', implied: string) =>
     findNamed(name) ?? (access[name] === 'default' || access[name] === 'header' ? implied : undefined)
   // The strongest grant supplies the defaults, so a team member needs no `-n`.
-  const namespace = findMeant('namespace', impliedName(caller.namespaces))
+  const namespace = findMeant('namespace', findImpliedName(caller.namespaces))
   const meant = { namespace, environment: findMeant('environment', implyEnvironment(caller, namespace)) }
   const allows = (grant: GrantedRights, name: 'namespace' | 'environment') =>
     access[name] === 'whole'
@@ -51,9 +52,9 @@ export function selectGrants(request: FastifyRequest, access: Access, caller: Ca
 
 /** Falls back to the grants of a namespace if they do not allow the strongest grant's environment. */
 function implyEnvironment({ environments, grants = [] }: Caller, namespace: string | undefined): string {
-  const preferred = impliedName(environments)
+  const preferred = findImpliedName(environments)
   const allowed = namespace === undefined ? undefined : focusScopes(grants, namespace).environments
-  return includesAll(allowed, [preferred]) ? preferred : impliedName(allowed)
+  return includesAll(allowed, [preferred]) ? preferred : findImpliedName(allowed)
 }
 
 /** Returns the roles with which a request can succeed, the preferred one first. */

@@ -20,7 +20,7 @@ const lastLabels = new WeakMap<object, { readonly family: string | undefined; re
  * Returns the product in a request's `User-Agent`, followed by the name of its API key. The key identifies a service,
  * and the header only its library. Both form one string, because counters and workers compare it for each evaluation.
  */
-export function clientLabel({ headers, caller }: Sender): string | undefined {
+export function buildClientLabel({ headers, caller }: Sender): string | undefined {
   const userAgent = headers['user-agent']
   const family = userAgent && clientFamily(userAgent)
   if (!caller) return family && detach(family)
@@ -33,6 +33,6 @@ export function clientLabel({ headers, caller }: Sender): string | undefined {
 }
 
 /** Describes the client of a request for the meter. */
-export function askerOf(request: FastifyRequest): Pick<EvaluationRequest, 'userAgent' | 'trust'> {
-  return { userAgent: clientLabel(request), trust: assessTrust(request.caller, request.ip) }
+export function describeSender(request: FastifyRequest): Pick<EvaluationRequest, 'userAgent' | 'trust'> {
+  return { userAgent: buildClientLabel(request), trust: assessTrust(request.caller, request.ip) }
 }

@@ -15,7 +15,7 @@ export interface StreamToken {
 }
 
 /** Returns the last hour in which a token created at `nowMs` is valid. */
-export function lastHour(nowMs: number): number {
+export function computeExpiryHour(nowMs: number): number {
   return Math.floor(nowMs / hourMs) + 1
 }
 
@@ -23,7 +23,7 @@ export function lastHour(nowMs: number): number {
  * Creates a token that opens event streams and nothing else. Browsers need it, because EventSource sends no headers.
  */
 export function makeStreamToken(keyId: string, signingKey: string | Buffer, nowMs: number): string {
-  const hour = lastHour(nowMs)
+  const hour = computeExpiryHour(nowMs)
   return `${keyId}.${hour}.${sign(keyId, hour, signingKey)}`
 }
 
@@ -34,14 +34,18 @@ export function readStreamToken(text: string): StreamToken | undefined {
 }
 
 /** Returns a token's expiry as wall clock time. */
-export function endMsOf({ hour }: Pick<StreamToken, 'hour'>): number {
+export function computeExpiryMs({ hour }: Pick<StreamToken, 'hour'>): number {
   return (hour + 1) * hourMs
 }
 
 /** True if this key signed the token and it has not expired. */
-export function holds({ keyId, hour, signature }: StreamToken, signingKey: string | Buffer, nowMs: number): boolean {
+export function isValidStreamToken(
+  { keyId, hour, signature }: StreamToken,
+  signingKey: string | Buffer,
+  nowMs: number,
+): boolean {
   const signed = timingSafeEqual(Buffer.from(signature), Buffer.from(sign(keyId, hour, signingKey)))
-  return signed && nowMs < endMsOf({ hour })
+  return signed && nowMs < computeExpiryMs({ hour })
 }
 
 /** Returns 128 bits as base64url. */

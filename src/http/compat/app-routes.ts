@@ -7,8 +7,14 @@ import type { Ruleset } from '../../evaluation/ruleset/ruleset.ts'
 import type { ClientKind } from '../../receipts/client.ts'
 import { evaluateFlags, notePoll, openBulk, whenCompiled } from '../evaluation/all-flags.ts'
 import type { BulkFormat, BulkJob } from '../evaluation/bulk-evaluation.ts'
-import { bulkEvaluation } from '../evaluation/bulk-evaluation.ts'
-import type { ClientDeps, ClientRequest, ClientResponse, ClientRoute, Later } from '../evaluation/client-route.ts'
+import { createBulkEvaluation } from '../evaluation/bulk-evaluation.ts'
+import type {
+  ClientDeps,
+  ClientRequest,
+  ClientResponse,
+  ClientRoute,
+  Continuation,
+} from '../evaluation/client-route.ts'
 import { toClientRequest, toEvaluationRequest } from '../evaluation/client-route.ts'
 import { compressForApps } from '../evaluation/compress-for-apps.ts'
 import type { Envelope } from '../evaluation/item-texts.ts'
@@ -51,7 +57,7 @@ function evaluateForApp(
   request: ClientRequest,
   deps: ClientDeps,
   context: EvaluationContext,
-): ClientResponse | Later {
+): ClientResponse | Continuation {
   const { anonymous, catalog, meter } = deps
   const { scope } = request
   const startedMs = performance.now()
@@ -69,7 +75,7 @@ function evaluateForApp(
 
   if (isUnchanged) return respond(null)
   const format = route.selectFormat(catalog.ruleset, request)
-  return evaluateFlags(bulkEvaluation(format.ruleset, scope), createJob(format, bulk, meter), respond)
+  return evaluateFlags(createBulkEvaluation(format.ruleset, scope), createJob(format, bulk, meter), respond)
 }
 
 /** Returns the document for a stream, or for a protocol without entity tags. Throws LIMIT_EXCEEDED. */
@@ -86,7 +92,7 @@ export function evaluateDocument(
     yield* format.ruleset.compileEnvironment(scope.namespace, scope.environment) ?? []
     const job = createJob(format, toEvaluationRequest(request, context), meter)
     anonymous.add(scope, toAnonymousCount(context), job.request.nowMs)
-    return takeText(yield* bulkEvaluation(format.ruleset, scope).evaluateInSteps(job, work))
+    return takeText(yield* createBulkEvaluation(format.ruleset, scope).evaluateInSteps(job, work))
   }
   return work.run(evaluate())
 }

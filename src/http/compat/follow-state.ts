@@ -3,7 +3,7 @@ import { toNetwork } from '../../base/network-of.ts'
 import type { StreamClient } from '../../receipts/stream-client.ts'
 import type { Translation } from '../../translation/translation.ts'
 import type { TranslationCache } from '../../translation/translation-cache.ts'
-import { scopeOfRequest } from '../access/scope.ts'
+import { resolveRequestScope } from '../access/scope.ts'
 import type { RouteServices } from '../services.ts'
 import { noteStream } from '../stream/note-clients.ts'
 import type { EventStream } from '../stream/sse.ts'
@@ -25,7 +25,7 @@ export function followTranslation<Item>(
   { cache, update }: FollowedTranslation<Item>,
   deps: FollowDeps,
 ): Promise<FastifyReply> {
-  const scope = scopeOfRequest(request)
+  const scope = resolveRequestScope(request)
   onClose(reply.raw, cache.follow(scope))
   return followState(request, reply, async (sent) => update(await cache.of(scope), sent), deps)
 }

@@ -14,7 +14,10 @@ export type ReportOmitted = (
 export const unsupported = 'this SDK does not support'
 
 /** Reports omitted flags in the `Flags-Warning` header, and through `log` after each change. */
-export function omittedFlagsReporter(log: (fields: object) => void, onFetch?: (scope: Scope) => void): ReportOmitted {
+export function createOmittedFlagsReporter(
+  log: (fields: object) => void,
+  onFetch?: (scope: Scope) => void,
+): ReportOmitted {
   /**
    * The last logged flags by namespace and environment. Uses the environment in force, because clients can invent
    * others.

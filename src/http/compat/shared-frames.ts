@@ -1,5 +1,5 @@
 import { changesSince, type Translation, type TranslationChanges } from '../../translation/translation.ts'
-import { bytesOf } from '../server/response-cache.ts'
+import { encodeParts } from '../server/response-cache.ts'
 import type { FollowedTranslation } from './follow-state.ts'
 
 /** Returns the next frame for a stream whose last state is `sent` ('' if it is new), or null if nothing changed. */
@@ -13,7 +13,7 @@ export interface TranslationEvents<Item> {
 }
 
 /** Builds each frame once, because all streams with the same scope and state receive the same bytes. */
-export function sharedFrames<Item>(events: TranslationEvents<Item>): FrameSince<Item> {
+export function shareFrames<Item>(events: TranslationEvents<Item>): FrameSince<Item> {
   const frames = new WeakMap<Translation<Item>, Map<string, Promise<Buffer>>>()
   return async (translation, sent) => {
     if (translation.state === sent) return null
@@ -22,12 +22,12 @@ export function sharedFrames<Item>(events: TranslationEvents<Item>): FrameSince<
     const made = frames.getOrInsertComputed(translation, () => new Map())
     return made.getOrInsertComputed(from, () => {
       const changes = changesSince(translation, from)
-      return bytesOf(changes ? events.changed(translation, changes) : events.all(translation, from === ''))
+      return encodeParts(changes ? events.changed(translation, changes) : events.all(translation, from === ''))
     })
   }
 }
 
 /** Returns the `update` of a stream whose state is that of its translation. */
-export function updatesBy<Item>(frameSince: FrameSince<Item>): FollowedTranslation<Item>['update'] {
+export function createUpdater<Item>(frameSince: FrameSince<Item>): FollowedTranslation<Item>['update'] {
   return async (translation, sent) => ({ state: translation.state, frame: await frameSince(translation, sent) })
 }

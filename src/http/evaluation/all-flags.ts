@@ -7,15 +7,15 @@ import type { EvaluationRequest } from '../../counters/metering/enrollment.ts'
 import { assessTrust } from '../../counters/metering/page-subjects.ts'
 import type { EvaluationContext } from '../../evaluation/model/model.ts'
 import type { Ruleset } from '../../evaluation/ruleset/ruleset.ts'
-import { clientLabel } from '../access/sender.ts'
-import { etagOf } from '../server/etag.ts'
+import { buildClientLabel } from '../access/sender.ts'
+import { toEtag } from '../server/etag.ts'
 import type { PollResult } from '../stream/note-clients.ts'
-import { pollOf } from '../stream/note-clients.ts'
+import { toPoll } from '../stream/note-clients.ts'
 import type { Selection } from '../views/selection.ts'
 import type { Audience } from './audience.ts'
 import { getAudience } from './audience.ts'
 import type { BulkEvaluation, BulkJob } from './bulk-evaluation.ts'
-import type { ClientDeps, ClientRequest, ClientResponse, Later } from './client-route.ts'
+import type { ClientDeps, ClientRequest, ClientResponse, Continuation } from './client-route.ts'
 
 /*
  * The steps of a response with many flags, which all protocols share. A protocol supplies its context, its format and
@@ -43,17 +43,17 @@ interface BulkAsked extends Pick<Bulk, 'context'> {
   readonly selection?: Selection | undefined
 }
 
-type Respond = () => ClientResponse | Later
+type Respond = () => ClientResponse | Continuation
 
 /** Responds once the scope's flags are compiled. With thousands of flags, the first request has to yield. */
 export function whenCompiled(
   ruleset: Ruleset,
   { namespace, environment }: Scope,
   respond: Respond,
-): ClientResponse | Later {
+): ClientResponse | Continuation {
   const steps = ruleset.compileEnvironment(namespace, environment)
   if (!steps) return respond()
-  // Start compiling here, because a worker never runs `Later` but will need the flags for its next request.
+  // Start compiling here, because a worker never runs `Continuation` but will need the flags for its next request.
   const compiled = yieldEvery(steps)
   return () => compiled.then(respond)
 }
@@ -63,7 +63,7 @@ export function evaluateFlags(
   flags: BulkEvaluation,
   job: BulkJob,
   respond: (json: Buffer) => ClientResponse,
-): ClientResponse | Later {
+): ClientResponse | Continuation {
   const json = flags.evaluateAtOnce(job)
   return json ? respond(json) : async (work) => respond(await work.run(flags.evaluateInSteps(job, work)))
 }
@@ -72,7 +72,7 @@ export function evaluateFlags(
 export function notePoll(request: ClientRequest, { clients }: ClientDeps, result: PollResult): void {
   const { scope, headers, address: ip, caller, params, body } = request
   const { namespace, environment } = scope
-  const poll = pollOf({ namespace, environment, headers, ip, caller, asked: [params, body] }, result)
+  const poll = toPoll({ namespace, environment, headers, ip, caller, asked: [params, body] }, result)
   if (poll) clients.polled(poll)
 }
 
@@ -83,12 +83,12 @@ export function openBulk(
   { context, stale, selection, token }: BulkAsked,
 ): { readonly bulk: Bulk; readonly etag: string } {
   const nowMs = nodeTime.wallMs()
-  const userAgent = clientLabel({ headers, caller })
+  const userAgent = buildClientLabel({ headers, caller })
   const trust = assessTrust(caller, address)
   const traits = { scope, root: catalog.root(), caller, stale, token, prefix: readForwardedPrefix(headers) }
   const audience = getAudience(traits, catalog.ruleset)
   const slice = audience.timeSlice(nowMs)
-  const etag = etagOf(audience.digest + fingerprint(selection || slice ? [context, selection, slice] : context))
+  const etag = toEtag(audience.digest + fingerprint(selection || slice ? [context, selection, slice] : context))
   return { bulk: { audience, context, nowMs, userAgent, trust, isBulk: selection === undefined }, etag }
 }
 

@@ -3,8 +3,8 @@ import { nodeTime } from '../../base/node-time.ts'
 import type { Scope } from '../../base/scope.ts'
 import type { Ruleset } from '../../evaluation/ruleset/ruleset.ts'
 import type { Caller } from '../access/authenticator.ts'
-import { lastHour } from '../access/stream-tokens.ts'
-import { timeSlices } from './time-slice.ts'
+import { computeExpiryHour } from '../access/stream-tokens.ts'
+import { createTimeSlicer } from './time-slice.ts'
 
 /** Everything that a bulk response depends on, other than the user, the selection and the time. */
 export interface AudienceTraits {
@@ -56,8 +56,8 @@ function createAudience(traits: AudienceTraits, ruleset: Ruleset): Audience {
   const { namespace, environment } = scope
   const view = [caller?.namespaces, caller?.environments, caller?.browser === true]
   // The ETag changes before the token expires, so that clients pick up a fresh stream URL.
-  const streamUntil = token && [lastHour(nodeTime.wallMs()), caller?.id]
+  const streamUntil = token && [computeExpiryHour(nodeTime.wallMs()), caller?.id]
   const state = [ruleset.version(namespace, environment), namespace, environment, stale, streamUntil, view, prefix]
   const digest = hash('sha256', JSON.stringify(state), 'base64url').slice(0, 10)
-  return { ...traits, digest, timeSlice: timeSlices(ruleset, namespace, environment) }
+  return { ...traits, digest, timeSlice: createTimeSlicer(ruleset, namespace, environment) }
 }

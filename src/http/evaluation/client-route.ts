@@ -12,8 +12,8 @@ import type { EvaluationContext } from '../../evaluation/model/model.ts'
 import type { ConnectedClients } from '../../receipts/connected-clients.ts'
 import type { Access } from '../access/access.ts'
 import type { Caller } from '../access/authenticator.ts'
-import { scopeOf } from '../access/scope.ts'
-import { clientLabel } from '../access/sender.ts'
+import { resolveScope } from '../access/scope.ts'
+import { buildClientLabel } from '../access/sender.ts'
 import { addWarning } from '../add-warning.ts'
 import type { NodeView } from '../ports.ts'
 import type { Query } from '../query.ts'
@@ -51,8 +51,8 @@ export interface ClientRoute<ValidQuery = unknown, ValidBody = unknown> {
   readonly readQuery?: (query: Query) => Query
   /** Repairs requests that the fast path does not take. */
   readonly onRequest?: onRequestHookHandler
-  /** If it throws or returns `Later`, it must not have counted anything, because Fastify then calls it again. */
-  handle(request: ClientRequest<ValidQuery, ValidBody>, deps: ClientDeps): ClientResponse | Later
+  /** If it throws or returns `Continuation`, it must not have counted anything, because Fastify then calls it again. */
+  handle(request: ClientRequest<ValidQuery, ValidBody>, deps: ClientDeps): ClientResponse | Continuation
 }
 
 /** An authenticated request whose query and body have been validated. */
@@ -79,7 +79,7 @@ export interface ClientResponse {
 }
 
 /** The continuation of a handler that has to wait, yield or use the main thread. Only Fastify runs it. */
-export type Later = (work: WorkBudget, services: ClientServices) => Promise<ClientResponse | Later>
+export type Continuation = (work: WorkBudget, services: ClientServices) => Promise<ClientResponse | Continuation>
 
 /** What handlers can use on any thread. */
 export interface ClientDeps extends Pick<RouteServices, 'peerHeaders' | 'streamToken'> {
@@ -114,7 +114,7 @@ export function addClientRoutes(app: App, routes: readonly ClientRoute[], servic
 export function toClientRequest(request: FastifyRequest): ClientRequest {
   const { headers, caller, ip, params, query, body, routeOptions } = request
   const readsHeaders = routeOptions.config.access?.namespace === 'header'
-  const scope = scopeOf(query as Query, { headers: readsHeaders ? headers : undefined })
+  const scope = resolveScope(query as Query, { headers: readsHeaders ? headers : undefined })
   return { scope, headers, caller, address: ip, params: params as ClientRequest['params'], query, body }
 }
 
@@ -153,7 +153,7 @@ export function sendToClient(
 /** Describes an evaluation for a client at the current time. */
 export function toEvaluationRequest(request: ClientRequest, context: EvaluationContext): EvaluationRequest {
   const trust = assessTrust(request.caller, request.address)
-  return { context, nowMs: nodeTime.wallMs(), userAgent: clientLabel(request), trust }
+  return { context, nowMs: nodeTime.wallMs(), userAgent: buildClientLabel(request), trust }
 }
 
 export function evaluationHeaders(version: string, warning: string | undefined): ClientResponse['headers'] {

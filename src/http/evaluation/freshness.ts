@@ -5,7 +5,7 @@ import type { Catalog } from '../../catalog/ports.ts'
 import { hasVersion } from '../../catalog/visibility/known-version.ts'
 import { isAvailableToBrowsers } from '../../evaluation/model/available-to.ts'
 import type { Flag } from '../../evaluation/model/model.ts'
-import { scopeOf } from '../access/scope.ts'
+import { resolveScope } from '../access/scope.ts'
 import type { Query } from '../query.ts'
 import type { RecentChanges } from '../stream/recent-changes.ts'
 import type { App } from '../types.ts'
@@ -74,7 +74,7 @@ function isVisible(permissions: Permissions, flag: Flag | undefined): boolean {
  * Supports `Flags-Min-Version: KEY=VERSION, …` on reads, evaluations and writes, so that clients see their own writes
  * on every node. If the version does not arrive in time, the response has the header `Flags-Stale: true`.
  */
-export function honourMinVersion(app: App, freshness: Freshness): void {
+export function honorMinVersion(app: App, freshness: Freshness): void {
   app.addHook('onRoute', (route) => {
     const role = route.config?.access?.role
     if (role !== 'read' && role !== 'evaluate' && role !== 'write') return
@@ -105,7 +105,7 @@ async function freshen(freshness: Freshness, request: FastifyRequest, reply: Fas
   const versions = minVersions(String(request.headers['flags-min-version']))
   const { permissions, headers } = request
   const readsHeaders = request.routeOptions.config.access?.namespace === 'header'
-  const { namespace } = scopeOf(request.query as Query, { headers: readsHeaders ? headers : undefined })
+  const { namespace } = resolveScope(request.query as Query, { headers: readsHeaders ? headers : undefined })
   // The guard does not check the namespace of routes that use none. The response would reveal which flags exist there.
   if (permissions.namespaces && !permissions.namespaces.includes(namespace)) return
   const fresh = await freshness.awaitVersions(namespace, versions, permissions)

@@ -8,12 +8,12 @@ import type { Step } from '../../evaluation/compile/explain/trace.ts'
 import type { Evaluation, EvaluationContext, FlagType, Json } from '../../evaluation/model/model.ts'
 import type { CompiledFlag } from '../../evaluation/ruleset/ruleset.ts'
 import { context, subject } from '../schemas.ts'
-import { problemMediaType, problemOf } from '../server/problem.ts'
-import { parsed } from '../server/zod-validator.ts'
+import { buildProblem, problemMediaType } from '../server/problem.ts'
+import { parseOrThrow } from '../server/zod-validator.ts'
 import type { ClientDeps, ClientResponse } from './client-route.ts'
 import { evaluationHeaders } from './client-route.ts'
 import { checkContext } from './context.ts'
-import { preparedTexts } from './prepared-texts.ts'
+import { memoizeTexts } from './prepared-texts.ts'
 
 const flagKey = z.string().min(1)
 
@@ -42,8 +42,8 @@ const usualNames: ReadonlySet<string> = new Set(['flagKey', 'context', 'default'
  * Validates a `POST /evaluate` body, or throws MALFORMED. The common form is checked by hand, which is ten times faster
  * than the schema.
  */
-export function nativeRequest(body: unknown): NativeRequest {
-  return isUsual(body) ? body : parsed(evaluateBody, body ?? null)
+export function parseNativeRequest(body: unknown): NativeRequest {
+  return isUsual(body) ? body : parseOrThrow(evaluateBody, body ?? null)
 }
 
 function isUsual(body: unknown): body is NativeRequest {
@@ -82,7 +82,7 @@ export interface NativeOptions {
  * Evaluates for `POST /evaluate`. Returns the default of the caller, or null, if the flag is missing, has no value or
  * cannot be cast. Throws FLAG_NOT_FOUND for a missing flag without a default.
  */
-export function nativeResponse(
+export function evaluateNative(
   flag: CompiledFlag | undefined,
   request: NativeRequest,
   context: EvaluationContext,
@@ -126,7 +126,7 @@ function buildResult(
 }
 
 /** Returns the JSON response to a request without a cast or a default. */
-export const nativeText = preparedTexts((flag, evaluation) => JSON.stringify(buildResult(flag, evaluation)))
+export const serializeNativeResponse = memoizeTexts((flag, evaluation) => JSON.stringify(buildResult(flag, evaluation)))
 
 /** Returns the response to a request with a cast or a default. */
 export function nativeResult(flag: CompiledFlag, evaluation: Evaluation, request: NativeRequest): NativeResponse {
@@ -190,6 +190,6 @@ export function reportMissingFlag(
 export function missingFlagProblem(key: string, headers: ClientResponse['headers']): ClientResponse {
   headers['content-type'] = problemMediaType
   // Capturing an Error's stack trace would cost more than the rest of the request.
-  const problem = problemOf({ code: 'FLAG_NOT_FOUND', message: missingFlagText(key), flagKey: key, faults: [] })
+  const problem = buildProblem({ code: 'FLAG_NOT_FOUND', message: missingFlagText(key), flagKey: key, faults: [] })
   return { status: 404, json: JSON.stringify(problem), headers }
 }

@@ -7,7 +7,7 @@ import type { Evaluation, EvaluationContext, EvaluationErrorCode } from '../../e
 import { joinWarnings } from '../add-warning.ts'
 import type { ClientDeps, ClientRequest } from './client-route.ts'
 import { checkContext } from './context.ts'
-import { preparedTexts } from './prepared-texts.ts'
+import { memoizeTexts } from './prepared-texts.ts'
 import { scopeWarning } from './warnings.ts'
 
 /** Returns the warnings about the body and the scope of a request. */
@@ -30,7 +30,7 @@ export interface OfrepFailure {
 /**
  * Returns the OFREP failure, if any. A missing subject is an error for OpenFeature clients, but not for native ones.
  */
-export function ofrepFailure(flag: CompiledFlag, evaluation: Evaluation): OfrepFailure | undefined {
+export function findOfrepFailure(flag: CompiledFlag, evaluation: Evaluation): OfrepFailure | undefined {
   const { errorCode, errorDetails, subjectMissing } = evaluation
   if (errorCode !== undefined) return { key: flag.key, errorCode, errorDetails }
   if (!subjectMissing) return undefined
@@ -45,13 +45,13 @@ export function ofrepFailure(flag: CompiledFlag, evaluation: Evaluation): OfrepF
 export const staleReason = 'STALE'
 
 /** Returns a success as JSON (evaluationSuccess). Omits a missing value, so that the client uses its default. */
-export function ofrepSuccess(flag: CompiledFlag, evaluation: Evaluation, stale: boolean): string {
+export function serializeOfrepSuccess(flag: CompiledFlag, evaluation: Evaluation, stale: boolean): string {
   return (stale ? staleSuccess : success)(flag, evaluation)
 }
 
-const success = preparedTexts((flag, evaluation) => successWith(flag, evaluation, {}))
+const success = memoizeTexts((flag, evaluation) => successWith(flag, evaluation, {}))
 /** Adds `metadata.reason`. The `reason` of the response still explains the value. */
-const staleSuccess = preparedTexts((flag, evaluation) => successWith(flag, evaluation, { reason: staleReason }))
+const staleSuccess = memoizeTexts((flag, evaluation) => successWith(flag, evaluation, { reason: staleReason }))
 
 /** The flag's own metadata overrides ours, except for `more`. */
 function successWith(
@@ -73,7 +73,7 @@ function lacksContext(body: unknown): boolean {
  * Returns the context of an OFREP body. An empty body is an empty context. Throws INVALID if it is not a context, or
  * LIMIT_EXCEEDED.
  */
-export function ofrepContext(body: unknown): EvaluationContext {
+export function readOfrepContext(body: unknown): EvaluationContext {
   if (body === undefined || body === null) return {}
   const context = isObject(body) ? (body.context ?? {}) : undefined
   if (!isObject(context)) throw new FlagsError('INVALID', 'The body must be {"context": {…}}.')

@@ -1,6 +1,6 @@
 import type { FastifyRequest } from 'fastify'
 import type { ErrorLog } from '../server/error-log.ts'
-import { type ErrorHandler, problemHandler } from '../server/errors.ts'
+import { createProblemHandler, type ErrorHandler } from '../server/errors.ts'
 import { toFlagsError } from '../server/problem.ts'
 import type { App } from '../types.ts'
 
@@ -9,7 +9,7 @@ import type { App } from '../types.ts'
  * flags). Other statuses (401, 403, 429 …) are problem documents, as on all routes.
  */
 function ofrepErrors(logError: ErrorLog): ErrorHandler {
-  const sendProblem = problemHandler(logError)
+  const sendProblem = createProblemHandler(logError)
   return (error, request, reply) => {
     const known = toFlagsError(error)
     const errorCode = {
@@ -35,8 +35,8 @@ export function useOfrepErrors(app: App, { logError }: { readonly logError: Erro
 }
 
 /** Handles errors that Fastify finds before routing, such as invalid percent-encoding in the path. */
-export function errorsBeforeRouting(logError: ErrorLog): ErrorHandler {
-  const sendProblem = problemHandler(logError)
+export function handleRoutingErrors(logError: ErrorLog): ErrorHandler {
+  const sendProblem = createProblemHandler(logError)
   const handleOfrep = ofrepErrors(logError)
   return (error, request, reply) =>
     (keyInPath(request) === undefined ? sendProblem : handleOfrep)(error, request, reply)

@@ -4,7 +4,7 @@ import type { Evaluation } from '../../evaluation/model/model.ts'
 import { toFlagsError } from '../server/problem.ts'
 import type { Bulk } from './all-flags.ts'
 import type { BulkFormat } from './bulk-evaluation.ts'
-import { ofrepFailure, ofrepSuccess } from './ofrep-content.ts'
+import { findOfrepFailure, serializeOfrepSuccess } from './ofrep-content.ts'
 
 /** A format that omits no flag. */
 interface OfrepFormat extends BulkFormat {
@@ -16,13 +16,13 @@ export function ofrepFormat(bulk: Bulk): OfrepFormat {
   if (!isKotlin(bulk))
     return {
       name: stale ? 'stale ofrep' : 'ofrep',
-      errorOf,
-      serializeFlag: (flag, evaluation) => textOf(flag, evaluation, stale),
+      serializeError,
+      serializeFlag: (flag, evaluation) => serializeFlag(flag, evaluation, stale),
     }
   return {
     name: stale ? 'stale kotlin' : 'kotlin',
-    errorOf,
-    serializeFlag: (flag, evaluation) => withoutFractions(textOf(flag, evaluation, stale)),
+    serializeError,
+    serializeFlag: (flag, evaluation) => withoutFractions(serializeFlag(flag, evaluation, stale)),
   }
 }
 
@@ -43,12 +43,12 @@ function withoutFractions(item: string): string {
 }
 
 /** An item that exceeds the budget carries an error, while the status stays 200 as the protocol requires. */
-function errorOf({ key }: CompiledFlag, error: unknown): string {
+function serializeError({ key }: CompiledFlag, error: unknown): string {
   return JSON.stringify({ key, errorCode: 'GENERAL', errorDetails: toFlagsError(error).message })
 }
 
 /** Returns the JSON of one flag. */
-function textOf(flag: CompiledFlag, evaluation: Evaluation, stale: boolean): string {
-  const failure = ofrepFailure(flag, evaluation)
-  return failure ? JSON.stringify(failure) : ofrepSuccess(flag, evaluation, stale)
+function serializeFlag(flag: CompiledFlag, evaluation: Evaluation, stale: boolean): string {
+  const failure = findOfrepFailure(flag, evaluation)
+  return failure ? JSON.stringify(failure) : serializeOfrepSuccess(flag, evaluation, stale)
 }

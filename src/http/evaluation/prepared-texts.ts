@@ -7,7 +7,7 @@ type Make = (flag: CompiledFlag, evaluation: Evaluation) => string
  * Caches the part of a response that depends only on flag and evaluation. A compiled flag returns the same object for
  * equal evaluations, and a change replaces the flag, so no entry is ever outdated.
  */
-export function preparedTexts(make: Make): Make {
+export function memoizeTexts(make: Make): Make {
   const texts = new WeakMap<Evaluation, string>()
   return (flag, evaluation) => {
     let text = texts.get(evaluation)

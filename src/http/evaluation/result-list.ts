@@ -1,7 +1,7 @@
 import type { FastifyRequest } from 'fastify'
 import { FlagsError } from '../../base/errors.ts'
 import { largeResponseBytesMin } from '../../base/limits.ts'
-import { holderOf } from '../server/large-responses.ts'
+import { identifyBudgetHolder } from '../server/large-responses.ts'
 import { borrowBuffer } from '../transport/body-buffers.ts'
 import type { SharedQuota } from '../transport/shared-quota.ts'
 
@@ -28,7 +28,7 @@ export class ResultList implements Disposable {
     this.#separator = ','
     if (this.#text.length < largeResponseBytesMin) return
     const chunk = Buffer.from(this.#text)
-    this.#holder ||= holderOf(this.#request)
+    this.#holder ||= identifyBudgetHolder(this.#request)
     if (!this.#budget.take(this.#holder, chunk.length)) {
       const message = 'This node has no memory left for large responses. Retry, or request fewer results at once.'
       throw new FlagsError('OVERLOADED', message, { retryAfterSeconds: 1 })

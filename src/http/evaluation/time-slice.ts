@@ -38,7 +38,7 @@ const known = new WeakMap<Ruleset, BoundedCache<string, Motion>>()
  * Returns a function that names the current period in which time alone cannot change any result. All nodes use the same
  * name for a period, and '' if no result depends on time.
  */
-export function timeSlices(ruleset: Ruleset, namespace: string, environment: string): (nowMs: number) => string {
+export function createTimeSlicer(ruleset: Ruleset, namespace: string, environment: string): (nowMs: number) => string {
   const motions = known.getOrInsertComputed(ruleset, () => new BoundedCache(knownMax))
   // One write gives the same version to namespaces with the same keys.
   const version = `${namespace}|${ruleset.environment(namespace, environment)}|${ruleset.version(namespace, environment)}`

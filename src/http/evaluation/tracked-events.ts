@@ -9,11 +9,11 @@ import type { Catalog } from '../../catalog/ports.ts'
 import type { EvaluationMeter } from '../../counters/metering/evaluation-meter.ts'
 import { mayCount, mayReport } from '../../counters/metering/page-subjects.ts'
 import type { OutcomeObserver, Tracked, TrackedOutcome, Trust } from '../../counters/outcome-observer.ts'
-import { askerOf } from '../access/sender.ts'
+import { describeSender } from '../access/sender.ts'
 import type { EventSink } from '../ports.ts'
 import { context } from '../schemas.ts'
 import { toFlagsError } from '../server/problem.ts'
-import { parsed } from '../server/zod-validator.ts'
+import { parseOrThrow } from '../server/zod-validator.ts'
 import { checkContext } from './context.ts'
 import { WorkBudget } from './work-budget.ts'
 
@@ -56,7 +56,7 @@ export function prepareOutcomes(
   sent: readonly SentOutcome[],
 ): () => Promise<Record<Tracked, number>> {
   const tracked = sent.map((event) => ({ ...event, namespace, environment, service: request.caller?.name }))
-  const { trust } = askerOf(request)
+  const { trust } = describeSender(request)
   const isCounted = mayCount(trust, catalog.ruleset.environment(namespace, environment))
   const work = new WorkBudget(request)
   for (const outcome of tracked) work.spendSteps(outcomes.countSteps(outcome))
@@ -82,7 +82,7 @@ export function prepareOutcomes(
  */
 export function readEvent(event: unknown, index: number, errors: InputIssue[] = []): TrackedEvent | undefined {
   try {
-    const read = parsed(trackedEvent, event)
+    const read = parseOrThrow(trackedEvent, event)
     checkContext(read.context)
     return read
   } catch (error) {

@@ -5,7 +5,7 @@ import type { Steps } from '../../base/pauses/steps.ts'
 import { yieldEvery } from '../../base/pauses/yield-every.ts'
 
 /** Fixed cost of an evaluation in steps, for finding the flag and building the response. */
-export const stepsAnItem = 20
+export const stepsPerItem = 20
 
 /**
  * Limits the work for one request. Steps are counted before they run, and bytes as the response grows. Exceeding a
@@ -22,7 +22,7 @@ export class WorkBudget {
 
   /** Throws LIMIT_EXCEEDED if the request would exceed its steps. */
   checkSteps(steps: number, items: number): void {
-    if (this.#steps + steps + items * stepsAnItem > requestStepsMax) {
+    if (this.#steps + steps + items * stepsPerItem > requestStepsMax) {
       throw new FlagsError(
         'LIMIT_EXCEEDED',
         `The request takes more than ${requestStepsMax} steps to evaluate. Send fewer evaluations per request.`,
@@ -33,7 +33,7 @@ export class WorkBudget {
   /** Checks the steps, and counts them. */
   spendSteps(steps: number, items = 1): void {
     this.checkSteps(steps, items)
-    this.#steps += steps + items * stepsAnItem
+    this.#steps += steps + items * stepsPerItem
   }
 
   /** Throws LIMIT_EXCEEDED if the response would exceed its size. */

@@ -4,13 +4,13 @@ import type { ClientKind } from '../../receipts/client.ts'
 import type { StreamClient } from '../../receipts/stream-client.ts'
 import type { RouteServices } from '../services.ts'
 import { isShared } from '../stream/backlog.ts'
-import { acceptsGzip, ownBlocks } from '../stream/gzip-frames.ts'
+import { acceptsGzip, encodeOwnFrame } from '../stream/gzip-frames.ts'
 import { noteStream } from '../stream/note-clients.ts'
 import { openClientStream } from '../stream/open-client-stream.ts'
 import type { EventStream } from '../stream/sse.ts'
 import { onClose } from '../transport/on-close.ts'
 import { StepQueue } from '../transport/step-queue.ts'
-import { positionIn } from './position.ts'
+import { readPosition } from './position.ts'
 import type { Content, Update } from './updates.ts'
 
 export type ContentStreamDeps = Pick<
@@ -22,7 +22,7 @@ export interface StreamedContent extends Content {
   /** True if each event is large, so that the stream is compressed from its start. */
   readonly isBulky?: boolean
   /** Returns the event `flags`. */
-  frameOf(update: Update): Buffer | Promise<Frame>
+  buildFrame(update: Update): Buffer | Promise<Frame>
   /** Returns a probable mistake of the client. */
   warning(): string | undefined
 }
@@ -48,7 +48,7 @@ function stateEvent(state: 'ready' | 'stale', warning?: string): string {
 }
 
 /** Formats the `flags` event, which carries a client's definitions or results. */
-export function* flagsEvent(json: Iterable<string>): Iterable<string> {
+export function* formatFlagsEvent(json: Iterable<string>): Iterable<string> {
   yield 'event: flags\ndata: '
   yield* json
   yield '\n\n'
@@ -76,7 +76,7 @@ export class ContentStream {
     this.#reply = reply
     this.#content = content
     this.#deps = deps
-    this.#position = positionIn(reply.request.headers)
+    this.#position = readPosition(reply.request.headers)
   }
 
   /** Starts the response. Receipts count the client if it has a `kind`. Rejects with the error for the client. */
@@ -86,10 +86,10 @@ export class ContentStream {
     await updates.catchUp(content, this.#position)
     const startedMs = performance.now()
     const update = updates.after(content, this.#position)
-    const first = update.isDue ? await content.frameOf(update) : noFrame
+    const first = update.isDue ? await content.buildFrame(update) : noFrame
     const isSmall = Buffer.isBuffer(first)
     this.#isGzip = (content.isBulky || (!isSmall && isShared(first.bytes))) && acceptsGzip(reply.request)
-    const frame = isSmall ? this.#encode(first) : await this.#bytesOf(first)
+    const frame = isSmall ? this.#encode(first) : await this.#encodeFrame(first)
     if (reply.raw.destroyed) return reply
     this.#warning = content.warning()
     // The response ends with its connection. As a chunk, each event would pass the socket in four parts.
@@ -107,7 +107,7 @@ export class ContentStream {
   readonly #tell = (): void => {
     if (this.#isWaiting || this.#reply.raw.destroyed) return
     const update = this.#deps.updates.after(this.#content, this.#position)
-    const frame = update.isDue ? this.#content.frameOf(update) : noFrame
+    const frame = update.isDue ? this.#content.buildFrame(update) : noFrame
     if (Buffer.isBuffer(frame)) this.#send(update, this.#encode(frame), Number.POSITIVE_INFINITY)
     else this.#sendLater(update, frame).catch(() => this.#reply.raw.destroy())
   }
@@ -118,7 +118,7 @@ export class ContentStream {
     const created = await creation
     const needsGzip = !this.#isGzip && created.bytes.length > plainBytesMax
     if (needsGzip && acceptsGzip(this.#reply.request)) return this.#stream?.end()
-    const frame = await this.#bytesOf(created)
+    const frame = await this.#encodeFrame(created)
     laterSteps.push(() => {
       this.#isWaiting = false
       if (this.#send(update, frame, startedMs)) this.#tell()
@@ -146,10 +146,10 @@ export class ContentStream {
   }
 
   #encode(frame: Buffer): Buffer {
-    return this.#isGzip && frame.length > 0 ? ownBlocks(frame) : frame
+    return this.#isGzip && frame.length > 0 ? encodeOwnFrame(frame) : frame
   }
 
-  #bytesOf(frame: Frame): Buffer | Promise<Buffer> {
+  #encodeFrame(frame: Frame): Buffer | Promise<Buffer> {
     return this.#isGzip ? frame.compress() : frame.bytes
   }
 }

@@ -5,19 +5,19 @@ import type { Scope } from '../../base/scope.ts'
 import type { Permissions } from '../../catalog/audit-log/permissions.ts'
 import type { Flag } from '../../evaluation/model/model.ts'
 import type { ChangedVersions } from '../../evaluation/ruleset/versions.ts'
-import { rulesetFor } from '../access/ruleset-for.ts'
+import { restrictRuleset } from '../access/ruleset-for.ts'
 import { joinWarnings } from '../add-warning.ts'
 import { scopeWarning, selectionWarning } from '../evaluation/warnings.ts'
-import type { Wanted } from '../server/response-cache.ts'
-import { bytesOf, jsonParts } from '../server/response-cache.ts'
+import type { ResponseSpec } from '../server/response-cache.ts'
+import { encodeParts, jsonParts } from '../server/response-cache.ts'
 import type { RouteServices } from '../services.ts'
-import { sharedBlocks } from '../stream/gzip-frames.ts'
+import { compressSharedFrame } from '../stream/gzip-frames.ts'
 import type { RulesetChangeView, RulesetView, ViewedScope } from '../views/ruleset-view.ts'
 import { rulesetFormat, viewChange, viewRuleset } from '../views/ruleset-view.ts'
-import { shownFlag } from '../views/shown-flag.ts'
+import { redactFlag } from '../views/shown-flag.ts'
 import type { Frame, StreamedContent } from './content-stream.ts'
-import { flagsEvent } from './content-stream.ts'
-import { digestOf } from './position.ts'
+import { formatFlagsEvent } from './content-stream.ts'
+import { computeDigest } from './position.ts'
 import type { Content, Update } from './updates.ts'
 
 export type DefinitionsDeps = Pick<RouteServices, 'catalog' | 'documents' | 'recent' | 'updates'>
@@ -39,7 +39,7 @@ const nothing = { flags: [], segments: [] }
 const urgentFrames = new WeakMap<Update, Buffer | undefined>()
 
 /** Returns a function that looks up the flags for a client that evaluates locally. Equivalent clients share a view. */
-export function clientViews(deps: ViewDeps): (viewed: ViewedScope) => DefinitionsView {
+export function createClientViews(deps: ViewDeps): (viewed: ViewedScope) => DefinitionsView {
   const viewOf = memoize(viewsMax, (json) => clientView(JSON.parse(json), deps))
   return (viewed) => viewOf(JSON.stringify(viewed))
 }
@@ -47,12 +47,12 @@ export function clientViews(deps: ViewDeps): (viewed: ViewedScope) => Definition
 function clientView(viewed: ViewedScope, { catalog, meter, recent }: ViewDeps): DefinitionsView {
   const { namespace, environment, forPage, selection } = viewed
   const scope = { namespace, environment }
-  const ruleset = rulesetFor(catalog.ruleset, { browser: forPage })
+  const ruleset = restrictRuleset(catalog.ruleset, { browser: forPage })
   return {
     scope,
-    view: digestOf({ ...viewed, portable: undefined }),
+    view: computeDigest({ ...viewed, portable: undefined }),
     portable: viewed.portable,
-    version: () => digestOf(catalog.ruleset.version(namespace, environment)),
+    version: () => computeDigest(catalog.ruleset.version(namespace, environment)),
     changesSince: (root) => recent.since(root, namespace, forPage),
     whole: () => viewRuleset(ruleset, viewed),
     changed: (changes) => viewChange(ruleset, viewed, changes),
@@ -68,13 +68,13 @@ export function namespaceView(
 ): DefinitionsView {
   const find = (key: string) => catalog.ruleset.flag(namespace, key)
   const shown = (flags: readonly Flag[]) => ({
-    flags: flags.values().map((flag) => shownFlag(permissions, flag, environment)),
+    flags: flags.values().map((flag) => redactFlag(permissions, flag, environment)),
     segments: [],
   })
   return {
     scope: { namespace },
-    view: digestOf([namespace, environment, permissions]),
-    version: () => digestOf(recent.current()),
+    view: computeDigest([namespace, environment, permissions]),
+    version: () => computeDigest(recent.current()),
     changesSince: (root) => recent.since(root, namespace),
     whole: () => shown(catalog.ruleset.flags(namespace)),
     changed: ({ flags }) => ({
@@ -90,10 +90,10 @@ export function updateDocument(
   content: DefinitionsView,
   { changes, ahead }: Update,
   { catalog, recent, updates }: DefinitionsDeps,
-): Omit<Wanted, 'parts'> & { readonly parts: () => Iterable<string> } {
+): Omit<ResponseSpec, 'parts'> & { readonly parts: () => Iterable<string> } {
   /** This can run after a pause, so it reads the position and the content together. */
   function parts(): Iterable<string> {
-    const head = { format: rulesetFormat, root: catalog.root(), ...content.scope, ...updates.headOf(content, ahead) }
+    const head = { format: rulesetFormat, root: catalog.root(), ...content.scope, ...updates.buildHead(content, ahead) }
     const latest = changes && content.changesSince(changes.since)
     const { removed, flags, segments } = latest
       ? content.changed(latest)
@@ -108,7 +108,7 @@ export function updateDocument(
 }
 
 /** Adds stream events to a view. All clients at the same position share them. */
-export function streamedDefinitions(
+export function streamDefinitions(
   request: FastifyRequest,
   content: DefinitionsView,
   deps: DefinitionsDeps,
@@ -117,7 +117,7 @@ export function streamedDefinitions(
     const { changes } = update
     if (!changes || changes.flags.size + changes.segments.size > urgentMax) return undefined
     let text = ''
-    for (const part of flagsEvent(updateDocument(content, update, deps).parts())) {
+    for (const part of formatFlagsEvent(updateDocument(content, update, deps).parts())) {
       text += part
       if (text.length > streamBacklogBytesMax) return undefined
     }
@@ -128,12 +128,12 @@ export function streamedDefinitions(
     const { name, version, parts } = updateDocument(content, update, deps)
     const share = (form: string, make: () => Promise<Buffer>) =>
       deps.documents.share(request, `${form} ${name}`, version, make)
-    const bytes = await share('event', () => bytesOf(flagsEvent(parts())))
-    return { bytes, compress: () => share('blocks', () => sharedBlocks(bytes)) }
+    const bytes = await share('event', () => encodeParts(formatFlagsEvent(parts())))
+    return { bytes, compress: () => share('blocks', () => compressSharedFrame(bytes)) }
   }
 
   return {
     ...content,
-    frameOf: (update) => urgentFrames.getOrInsertComputed(update, urgentFrame) ?? largeFrame(update),
+    buildFrame: (update) => urgentFrames.getOrInsertComputed(update, urgentFrame) ?? largeFrame(update),
   }
 }

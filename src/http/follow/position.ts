@@ -36,7 +36,7 @@ export function parsePosition(text: string): Position {
 }
 
 /** Hashes one part of a position. The hash is long enough to keep the cached content of different keys apart. */
-export function digestOf(value: unknown): string {
+export function computeDigest(value: unknown): string {
   return hash('sha256', JSON.stringify(value), 'base64url').slice(0, 16)
 }
 
@@ -45,6 +45,6 @@ export function keepsPosition({ accept }: IncomingHttpHeaders): boolean {
   return accept?.includes(';protocol=2') === true
 }
 
-export function positionIn(headers: IncomingHttpHeaders): string {
+export function readPosition(headers: IncomingHttpHeaders): string {
   return String(headers['last-event-id'] ?? '')
 }

@@ -1,24 +1,24 @@
 import type { FastifyRequest } from 'fastify'
 import { yieldEvery } from '../../base/pauses/yield-every.ts'
 import type { EvaluationContext } from '../../evaluation/model/model.ts'
-import { rulesetFor } from '../access/ruleset-for.ts'
+import { restrictRuleset } from '../access/ruleset-for.ts'
 import { joinWarnings } from '../add-warning.ts'
 import { notePoll, openBulk } from '../evaluation/all-flags.ts'
-import { bulkEvaluation } from '../evaluation/bulk-evaluation.ts'
-import type { ClientRequest, ClientServices, Later } from '../evaluation/client-route.ts'
+import { createBulkEvaluation } from '../evaluation/bulk-evaluation.ts'
+import type { ClientRequest, ClientServices, Continuation } from '../evaluation/client-route.ts'
 import { evaluationHeaders, toClientRequest } from '../evaluation/client-route.ts'
 import { compressForApps, isApp } from '../evaluation/compress-for-apps.ts'
-import { ofrepContext, ofrepWarnings } from '../evaluation/ofrep-content.ts'
+import { ofrepWarnings, readOfrepContext } from '../evaluation/ofrep-content.ts'
 import { ofrepFormat } from '../evaluation/ofrep-format.ts'
 import { selectionWarning } from '../evaluation/warnings.ts'
 import { WorkBudget } from '../evaluation/work-budget.ts'
-import { ownBlocks } from '../stream/gzip-frames.ts'
+import { encodeOwnFrame } from '../stream/gzip-frames.ts'
 import { returnBuffer } from '../transport/body-buffers.ts'
 import type { Selection } from '../views/selection.ts'
-import { selectionOf } from '../views/selection.ts'
+import { readSelection } from '../views/selection.ts'
 import type { StreamedContent } from './content-stream.ts'
-import { flagsEvent } from './content-stream.ts'
-import { digestOf, positionIn } from './position.ts'
+import { formatFlagsEvent } from './content-stream.ts'
+import { computeDigest, readPosition } from './position.ts'
 import type { Content, Update } from './updates.ts'
 
 /** The results of all selected flags for the user of a `RemoteFlagsClient`. */
@@ -35,21 +35,21 @@ class Results implements Content {
   constructor(request: ClientRequest<Selection>, deps: ClientServices) {
     this.#request = request
     this.#deps = deps
-    this.#context = ofrepContext(request.body)
-    this.#selection = selectionOf(request.query)
-    this.view = digestOf([request.scope, this.#selection, request.caller?.browser])
+    this.#context = readOfrepContext(request.body)
+    this.#selection = readSelection(request.query)
+    this.view = computeDigest([request.scope, this.#selection, request.caller?.browser])
   }
 
   /** Stays the same between changes, although results that depend on the clock can differ at any time. */
   version(): string {
     const root = this.#deps.recent.current()
-    if (this.#known?.root !== root) this.#known = { root, version: digestOf(this.#open().etag) }
+    if (this.#known?.root !== root) this.#known = { root, version: computeDigest(this.#open().etag) }
     return this.#known.version
   }
 
   warning(): string | undefined {
     const { scope, caller } = this.#request
-    const ruleset = rulesetFor(this.#deps.catalog.ruleset, caller)
+    const ruleset = restrictRuleset(this.#deps.catalog.ruleset, caller)
     const ofSelection = selectionWarning(ruleset, scope.namespace, this.#selection)
     return joinWarnings(ofrepWarnings(this.#request, this.#deps, this.#context), ofSelection)
   }
@@ -59,10 +59,10 @@ class Results implements Content {
     const { catalog, meter, updates } = this.#deps
     const { scope, caller } = this.#request
     const { bulk } = this.#open()
-    const head = JSON.stringify({ ...updates.headOf(this, ahead), metadata: { version: bulk.audience.root } })
+    const head = JSON.stringify({ ...updates.buildHead(this, ahead), metadata: { version: bulk.audience.root } })
     const envelope = [`${head.slice(0, -1)},"flags":[`, ']}'] as const
     const job = { request: bulk, format: ofrepFormat(bulk), envelope, meter }
-    const flags = bulkEvaluation(rulesetFor(catalog.ruleset, caller), scope, this.#selection)
+    const flags = createBulkEvaluation(restrictRuleset(catalog.ruleset, caller), scope, this.#selection)
     return flags.evaluateAtOnce(job) ?? work.run(flags.evaluateInSteps(job, work))
   }
 
@@ -73,7 +73,7 @@ class Results implements Content {
 }
 
 /** The first request for thousands of flags compiles them with pauses. */
-async function resultsFor(request: ClientRequest<Selection>, deps: ClientServices): Promise<Results> {
+async function loadResults(request: ClientRequest<Selection>, deps: ClientServices): Promise<Results> {
   const results = new Results(request, deps)
   const compilation = deps.catalog.ruleset.compileEnvironment(request.scope.namespace, request.scope.environment)
   if (compilation) await yieldEvery(compilation)
@@ -81,10 +81,10 @@ async function resultsFor(request: ClientRequest<Selection>, deps: ClientService
 }
 
 /** Responds to a poll. It needs the main thread, which knows the peers and the log. */
-export function pollResults(request: ClientRequest<Selection>): Later {
+export function pollResults(request: ClientRequest<Selection>): Continuation {
   return async (work, deps) => {
-    const results = await resultsFor(request, deps)
-    const position = positionIn(request.headers)
+    const results = await loadResults(request, deps)
+    const position = readPosition(request.headers)
     await deps.updates.catchUp(results, position)
     const startedMs = performance.now()
     const update = deps.updates.after(results, position)
@@ -96,18 +96,18 @@ export function pollResults(request: ClientRequest<Selection>): Later {
   }
 }
 
-export async function streamedResults(request: FastifyRequest, deps: ClientServices): Promise<StreamedContent> {
-  const results = await resultsFor(toClientRequest(request) as ClientRequest<Selection>, deps)
+export async function streamResults(request: FastifyRequest, deps: ClientServices): Promise<StreamedContent> {
+  const results = await loadResults(toClientRequest(request) as ClientRequest<Selection>, deps)
   return {
     view: results.view,
     isBulky: isApp(request),
     version: () => results.version(),
     warning: () => results.warning(),
-    async frameOf(update) {
+    async buildFrame(update) {
       const json = await results.evaluate(update, new WorkBudget(request))
-      const bytes = Buffer.from([...flagsEvent([json.toString()])].join(''))
+      const bytes = Buffer.from([...formatFlagsEvent([json.toString()])].join(''))
       returnBuffer(json)
-      return { bytes, compress: () => ownBlocks(bytes) }
+      return { bytes, compress: () => encodeOwnFrame(bytes) }
     },
   }
 }

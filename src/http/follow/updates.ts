@@ -5,7 +5,7 @@ import { stampToWallMs } from '../../base/register.ts'
 import type { Catalog } from '../../catalog/ports.ts'
 import type { ChangedVersions } from '../../evaluation/ruleset/versions.ts'
 import type { Freshness } from '../evaluation/freshness.ts'
-import { liveNodes, otherNodes } from '../other-nodes.ts'
+import { listLiveNodes, listOtherNodes } from '../other-nodes.ts'
 import type { MeshMember, NodeView } from '../ports.ts'
 import type { RecentChanges } from '../stream/recent-changes.ts'
 import type { Position } from './position.ts'
@@ -82,7 +82,7 @@ export class Updates {
   }
 
   /** Returns the leading properties of a document with the current content. */
-  headOf(content: Content, ahead: readonly string[]): { readonly position: string; readonly ahead?: string } {
+  buildHead(content: Content, ahead: readonly string[]): { readonly position: string; readonly ahead?: string } {
     const { catalog, recent } = this.#deps
     const state = { version: content.version(), root: recent.current(), newest: catalog.log.newestWrite() }
     return {
@@ -97,7 +97,7 @@ export class Updates {
     const stamps = isSame || this.#deps.recent.knows(from.root) ? from.ahead : [...from.ahead, from.newest]
     const awaited = isOwn ? stamps.filter((stamp) => stamp !== '' && !this.#has(stamp) && !this.#isLost(stamp)) : []
     const ahead = [...new Set(awaited)].sort().slice(-aheadMax)
-    const { position } = this.headOf(content, ahead)
+    const { position } = this.buildHead(content, ahead)
     const endsMix = from.ahead.length > 0 && ahead.length === 0
     if (!isOwn || endsMix || from.portable !== content.portable)
       return { isDue: true, changes: undefined, ahead, position }
@@ -110,7 +110,7 @@ export class Updates {
   #has(stamp: string): boolean {
     const { catalog, node, recent } = this.#deps
     if (stampToWallMs(stamp) < catalog.log.completeSinceMs()) return true
-    const peers = liveNodes(node).filter(({ root }) => root !== '')
+    const peers = listLiveNodes(node).filter(({ root }) => root !== '')
     const [lastHeard] = peers.sort((a, b) => (a.lastSeenMs ?? 0) - (b.lastSeenMs ?? 0))
     return catalog.log.hasWrite(stamp) && !catalog.activation() && (!lastHeard || recent.knows(lastHeard.root))
   }
@@ -121,6 +121,6 @@ export class Updates {
     const sinceMs = nodeTime.wallMs() - stampToWallMs(stamp) - announcedMs
     const isKnown = ({ state, root, lastSeenMs }: MeshMember) =>
       state === 'alive' && lastSeenMs !== null && lastSeenMs < sinceMs && recent.knows(root)
-    return !node.lacksSeeds() && !catalog.activation() && otherNodes(node).every(isKnown)
+    return !node.lacksSeeds() && !catalog.activation() && listOtherNodes(node).every(isKnown)
   }
 }

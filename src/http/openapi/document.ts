@@ -6,7 +6,7 @@ import { endStep, forEachYielding } from '../../base/pauses/yield-every.ts'
 import { problem } from '../../schemas/common.ts'
 import { responses } from '../../schemas/responses.ts'
 import { noJsonSchema } from '../transport/no-json-schema.ts'
-import { exampleOf } from './examples.ts'
+import { findExample } from './examples.ts'
 import { type Operation, tags } from './operation.ts'
 import type { CollectedRoute } from './route-collector.ts'
 
@@ -67,7 +67,11 @@ function describe(
   operation: Operation,
   keyed: boolean,
 ): object {
-  const { body = schema.body, querystring = schema.querystring, params = schema.params ?? paramsOf(url) } = operation
+  const {
+    body = schema.body,
+    querystring = schema.querystring,
+    params = schema.params ?? buildParamsSchema(url),
+  } = operation
   const { tag, summary, headers } = operation
   const takes = (parameter: string) => querystring instanceof z.ZodObject && parameter in querystring.shape
   return {
@@ -79,17 +83,17 @@ function describe(
         : keyed
           ? `Requires the role ${role}.`
           : `Requires the role ${role} if the node uses API keys.`,
-    operationId: operationIdOf(`${method} ${url}`),
+    operationId: toOperationId(`${method} ${url}`),
     ...(keyed && { security: role === 'open' ? [] : [{ key: [] }, { bearer: [] }] }),
     ...(url.includes('/:') && { params }),
     ...(headers && { headers }),
     ...(body !== undefined && { body }),
     ...(querystring !== undefined && { querystring }),
     response: {
-      ...responsesOf(operation),
+      ...describeResponses(operation),
       ...(takes('propose') && proposed),
       ...(takes('emergency') && { 422: problemResponse('An emergency change has no reason') }),
-      ...errorResponsesOf(operation),
+      ...describeErrorResponses(operation),
       default: problemResponse(anyError),
     },
   }
@@ -110,12 +114,12 @@ function problemResponse(description: string): object {
   return { description, content: { 'application/problem+json': { schema: problem } } }
 }
 
-function errorResponsesOf({ errorResponses = {} }: Operation): object {
+function describeErrorResponses({ errorResponses = {} }: Operation): object {
   return Object.fromEntries(Object.entries(errorResponses).map(([status, when]) => [status, problemResponse(when)]))
 }
 
 /** Converts `GET /flags/:key` to `getFlagsKey`. */
-function operationIdOf(name: string): string {
+function toOperationId(name: string): string {
   const [method = '', ...words] = name
     .toLowerCase()
     .split(/[^a-z0-9]/)
@@ -123,12 +127,12 @@ function operationIdOf(name: string): string {
   return method + words.map((word) => word.slice(0, 1).toUpperCase() + word.slice(1)).join('')
 }
 
-function paramsOf(url: string): z.ZodType {
+function buildParamsSchema(url: string): z.ZodType {
   const names = [...url.matchAll(/:(\w+)/g)].map(([, param]) => [param, z.string()] as const)
   return z.object(Object.fromEntries(names))
 }
 
-function responsesOf(operation: Operation): object {
+function describeResponses(operation: Operation): object {
   const described = Object.entries(operation.responses).map(([status, respond]) => {
     if (respond === null) return [status, z.null().describe('Success')]
     if (typeof respond === 'object')
@@ -154,7 +158,7 @@ function addExamples({ paths }: OpenApiDocument, routes: readonly CollectedRoute
   for (const { method, url, operation } of routes) {
     const described = paths[url.replace(/:(\w+)/g, '{$1}')]?.[method.toLowerCase()]
     for (const parameter of described?.parameters ?? []) {
-      const example = exampleOf(parameter.name, url)
+      const example = findExample(parameter.name, url)
       if (parameter.in !== 'header' && example !== undefined) parameter.example = example
     }
     const json = described?.requestBody?.content['application/json']

@@ -20,7 +20,7 @@ const parameters: Readonly<Record<string, unknown>> = {
 }
 
 /** Returns the example of a parameter, or undefined if any text is valid. */
-export function exampleOf(name: string, path: string): unknown {
+export function findExample(name: string, path: string): unknown {
   if (name === 'key') return path.startsWith('/segments') ? newSegment.key : newFlag.key
   return Object.hasOwn(parameters, name) ? parameters[name] : undefined
 }

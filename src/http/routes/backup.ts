@@ -1,6 +1,6 @@
 import { FlagsError } from '../../base/errors.ts'
 import { administeringAll } from '../access/access.ts'
-import { actorOf } from '../access/guard.ts'
+import { identifyActor } from '../access/guard.ts'
 import { addWarning } from '../add-warning.ts'
 import { countUnreachable } from '../other-nodes.ts'
 import type { RouteServices } from '../services.ts'
@@ -45,7 +45,7 @@ export function backupRoute(
       const { size } = await file.stat()
       const content = file.createReadStream()
       onClose(reply.raw, () => content.destroy())
-      logger.info({ actor: actorOf(request).name, bytes: size }, 'backup made')
+      logger.info({ actor: identifyActor(request).name, bytes: size }, 'backup made')
       const unreachable = countUnreachable(node)
       if (unreachable > 0)
         addWarning(reply, `the backup may be missing changes, because this node has lost ${unreachable} of its peers`)

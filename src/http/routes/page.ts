@@ -13,7 +13,7 @@ import type { App } from '../types.ts'
 const builtPage = join(dirname(findPackageJSON('.', import.meta.url) ?? ''), 'dist/dashboard')
 
 /** The dashboard loads everything from this node, and only connects to it and to the nodes that it can fail over to. */
-function policyOf(nodes: RouteServices['nodes']): PagePolicy {
+function buildPolicy(nodes: RouteServices['nodes']): PagePolicy {
   return {
     useDefaults: false,
     directives: {
@@ -39,7 +39,7 @@ export function pageRoutes(
 ): void {
   /** Loaded on the first request, because many nodes never serve the page. */
   let files: Promise<PageFiles> | undefined
-  const config = { access: open, undocumented: 'for people', policy: policyOf(nodes) }
+  const config = { access: open, undocumented: 'for people', policy: buildPolicy(nodes) }
 
   async function sendPage(request: FastifyRequest, reply: FastifyReply): Promise<FastifyReply> {
     files ??= readPageFiles(builtPage)

@@ -7,9 +7,9 @@ import { FlagsError } from '../../base/errors.ts'
 import { backupBytesMax } from '../../base/limits.ts'
 import { restoreReport } from '../../schemas/restore.ts'
 import { administeringAll } from '../access/access.ts'
-import { actorOf } from '../access/guard.ts'
+import { identifyActor } from '../access/guard.ts'
 import { addWarning } from '../add-warning.ts'
-import { countUnreachable, missingNodes } from '../other-nodes.ts'
+import { countUnreachable, listMissingNodes } from '../other-nodes.ts'
 import type { NodeView } from '../ports.ts'
 import { trueOrFalse } from '../schemas.ts'
 import type { RouteServices } from '../services.ts'
@@ -59,7 +59,7 @@ export function restoreRoute(
             }),
           { isClone: request.query.clone },
         )
-        logger.info({ actor: actorOf(request).name, nodes: report.nodes }, 'restore complete')
+        logger.info({ actor: identifyActor(request).name, nodes: report.nodes }, 'restore complete')
         addWarning(reply, warning)
         if (countUnreachable(node) > 0)
           addWarning(reply, 'unreachable nodes will merge with the backup when they return')
@@ -70,7 +70,7 @@ export function restoreRoute(
 }
 
 function checkAllReachable(node: NodeView): void {
-  const [lost] = missingNodes(node)
+  const [lost] = listMissingNodes(node)
   if (!lost) return
   const message = `The node ${lost.address} is unreachable and may have data. Nothing was changed. Start it, or if it is lost, run: flags-mesh forget ${lost.address}`
   throw new FlagsError('NOT_READY', message, { retryAfterSeconds: 5 })

@@ -48,12 +48,12 @@ export function handleMeshPreflights(scope: App): void {
 }
 
 /** Returns the CORS headers of a response for the `Origin` of the request. */
-export type PageHeaders = (origin: string | undefined) => Readonly<Record<string, string>>
+export type CorsHeaders = (origin: string | undefined) => Readonly<Record<string, string>>
 
 /**
  * Builds the CORS headers that let these origins read responses. `*` allows any origin. An empty list adds no headers.
  */
-export function pageHeaders(origins: readonly string[]): PageHeaders {
+export function createCorsHeaders(origins: readonly string[]): CorsHeaders {
   const toAll = { 'access-control-allow-origin': '*', 'access-control-expose-headers': exposed }
   if (origins.length === 0) return () => ({})
   if (origins.includes('*')) return () => toAll
@@ -65,7 +65,7 @@ export function pageHeaders(origins: readonly string[]): PageHeaders {
 /** Enables CORS for these origins on a scope's routes. Other scopes stay closed. */
 export function allowBrowsers(app: App, origins: readonly string[]): void {
   if (origins.length === 0) return
-  const headersFor = pageHeaders(origins)
+  const headersFor = createCorsHeaders(origins)
   app.addHook('onRequest', (request, reply, done) => {
     reply.headers(headersFor(request.headers.origin))
     done()
@@ -74,7 +74,7 @@ export function allowBrowsers(app: App, origins: readonly string[]): void {
 
 /** Returns the headers of a preflight's response. It allows the same origins as `headersForPages`, with any headers. */
 export function createPreflightHeaders(
-  headersForPages: PageHeaders,
+  headersForPages: CorsHeaders,
   { origin, 'access-control-request-headers': requested }: IncomingHttpHeaders,
   methods = 'GET, POST',
 ): Record<string, string> {
@@ -96,7 +96,7 @@ export function createPreflightHeaders(
 export async function handlePreflights(app: App, origins: readonly string[], methods?: string): Promise<void> {
   // A preflight then gets the same result as any unsupported method.
   if (origins.length === 0) return
-  const headersForPages = pageHeaders(origins)
+  const headersForPages = createCorsHeaders(origins)
   function respond(request: FastifyRequest, reply: FastifyReply): void {
     reply
       .code(204)

@@ -9,14 +9,14 @@ import { lingerBeforeClose } from '../transport/linger.ts'
 import { onClose } from '../transport/on-close.ts'
 import type { App } from '../types.ts'
 import type { ErrorLog } from './error-log.ts'
-import type { MethodsOf } from './method-guard.ts'
-import { problemMediaType, problemOf, toFlagsError } from './problem.ts'
+import type { ListMethods } from './method-guard.ts'
+import { buildProblem, problemMediaType, toFlagsError } from './problem.ts'
 import { unconfirmedIfStored, withStatusForProxy } from './safe-retries.ts'
 
 export type ErrorHandler = (error: unknown, request: FastifyRequest, reply: FastifyReply) => void
 
 /** Sends any error as `application/problem+json`, and logs server errors. 5xx responses include the request ID. */
-export function problemHandler(logError: ErrorLog): ErrorHandler {
+export function createProblemHandler(logError: ErrorLog): ErrorHandler {
   return (error, request, reply) => {
     const known = unconfirmedIfStored(toFlagsError(error), request)
     logError(error, known, request)
@@ -26,20 +26,23 @@ export function problemHandler(logError: ErrorLog): ErrorHandler {
     // Requests from worker threads have no address. Closing their connection would lose the response, so this removes
     // the header that Fastify may have set. The worker closes the connection to the client.
     if (request.socket.remoteAddress === undefined) reply.removeHeader('connection')
-    else if (hasMuchToCome(request.raw)) {
+    else if (hasLargeUnreadBody(request.raw)) {
       reply.header('connection', 'close')
       // Strangers can flood the routes without a key.
       const { access } = request.routeOptions.config
       if (access && access.role !== 'open') lingerBeforeClose(request.socket)
     }
     if (known.status === 401) reply.header('www-authenticate', 'Bearer')
-    const problem = withStatusForProxy(problemOf(known, known.status >= 500 ? request.id : undefined), request.headers)
+    const problem = withStatusForProxy(
+      buildProblem(known, known.status >= 500 ? request.id : undefined),
+      request.headers,
+    )
     reply.code(problem.status).header('content-type', problemMediaType).send(JSON.stringify(problem))
   }
 }
 
 /** True if too much of the body is still unread for the connection to be worth keeping alive. */
-export function hasMuchToCome({ complete, headers }: IncomingMessage): boolean {
+export function hasLargeUnreadBody({ complete, headers }: IncomingMessage): boolean {
   if (complete) return false
   return headers['transfer-encoding'] !== undefined || Number(headers['content-length'] ?? 0) > skippedBytesMax
 }
@@ -48,15 +51,15 @@ export function hasMuchToCome({ complete, headers }: IncomingMessage): boolean {
  * Handles all errors of the app. An unknown path returns 404 and an unsupported method 405, regardless of other errors
  * in the request.
  */
-export function handleErrors(app: App, methodsOf: MethodsOf, logError: ErrorLog): void {
-  const respond = problemHandler(logError)
+export function handleErrors(app: App, methodsOf: ListMethods, logError: ErrorLog): void {
+  const respond = createProblemHandler(logError)
   app.setErrorHandler((error, request, reply) =>
-    respond(request.is404 ? rejectionOf(request, methodsOf) : error, request, reply),
+    respond(request.is404 ? createRoutingError(request, methodsOf) : error, request, reply),
   )
-  app.setNotFoundHandler((request, reply) => respond(rejectionOf(request, methodsOf), request, reply))
+  app.setNotFoundHandler((request, reply) => respond(createRoutingError(request, methodsOf), request, reply))
 }
 
-function rejectionOf({ method, url }: FastifyRequest, methodsOf: MethodsOf): FlagsError {
+function createRoutingError({ method, url }: FastifyRequest, methodsOf: ListMethods): FlagsError {
   const path = url.split('?', 1)[0] as string
   const allow = methodsOf(path)
   if (allow.length > 0 && !allow.includes(method)) {

@@ -10,10 +10,10 @@ import { yieldEvery } from '../../base/pauses/yield-every.ts'
 import { decodeText } from '../../base/text/decode-text.ts'
 import { findIllFormed, repairJson } from '../../evaluation/model/values/well-formed.ts'
 import { parseDefinition, parseDigits } from '../../evaluation/model/values/whole-numbers.ts'
-import { addWarning, asciiOf, warnAfterWrites } from '../add-warning.ts'
+import { addWarning, toAscii, warnAfterWrites } from '../add-warning.ts'
 import type { SharedQuota } from '../transport/shared-quota.ts'
 import type { App } from '../types.ts'
-import { accountWith, noteResponses, readBody } from './read-body.ts'
+import { noteResponses, openBodyAccount, readBody } from './read-body.ts'
 
 /** Also matches related types such as `application/merge-patch+json`. */
 const jsonMediaType = /^application\/([\w.-]+\+)?json\s*(;|$)/i
@@ -34,9 +34,9 @@ export function acceptJson(app: App, budget: SharedQuota): void {
       done(rejection)
       return
     }
-    const account = () => accountWith(budget, request.caller?.id ?? request.ip)
+    const account = () => openBodyAccount(budget, request.caller?.id ?? request.ip)
     readBody(request, payload, account, (error, bytes) => {
-      const warn = warningCollectorOf(request)
+      const warn = createWarningCollector(request)
       if (error) done(error)
       else if (warn && bytes && bytes.length > bodyBytesMax)
         // Joining the chunks has already used up this iteration of the event loop.
@@ -55,9 +55,9 @@ type Warn = (warning: string) => void
 const bodyWarnings = new WeakMap<FastifyRequest, string>()
 
 /** Returns a function that notes a warning, or undefined for evaluations, whose bodies are contexts. */
-function warningCollectorOf(request: FastifyRequest): Warn | undefined {
+function createWarningCollector(request: FastifyRequest): Warn | undefined {
   if (request.routeOptions.config.access?.role === 'evaluate') return undefined
-  return (warning) => bodyWarnings.set(request, asciiOf(warning))
+  return (warning) => bodyWarnings.set(request, toAscii(warning))
 }
 
 /** Takes the request body's warnings for the response's `warnings` field, which more people notice than the header. */
@@ -110,7 +110,7 @@ function unreadable({ headers }: FastifyRequest): FlagsError | undefined {
  * emoji from a shortened name. One of them must not cost the events of all others in a report.
  */
 export function parseJson(bytes: Buffer, warn?: Warn): unknown {
-  const text = textOf(bytes)
+  const text = decodeBody(bytes)
   let value: unknown
   try {
     value = warn ? parseDefinition(text, warn) : parseDigits(text)
@@ -140,14 +140,14 @@ function* parseLargeDefinition(bytes: Buffer, warn: Warn): Steps<unknown> {
     return findIllFormed(value, jsonDepthMax - depth) ? giveUp() : value
   }
   try {
-    return yield* parseInSteps(textOf(bytes), { parse, characters: pieceCharacters })
+    return yield* parseInSteps(decodeBody(bytes), { parse, characters: pieceCharacters })
   } catch {
     return parseJson(bytes, warn)
   }
 }
 
 /** Decodes a body. Throws MALFORMED with the name of a wrong encoding. */
-export function textOf(bytes: Buffer): string {
+export function decodeBody(bytes: Buffer): string {
   // The shorter way for nearly all bodies, which begin with two ASCII characters in UTF-8.
   if (isAscii(bytes[0]) && isAscii(bytes[1]) && isUtf8(bytes)) return bytes.toString('utf8')
   const decoded = decodeText(bytes)

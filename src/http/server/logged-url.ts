@@ -26,7 +26,7 @@ interface LoggedRequest {
  * Strips secrets and context values from a request's URL, for logs and traces. No route accepts API keys in the URL,
  * but some clients send them anyway.
  */
-export function loggedUrl({ originalUrl, routeOptions }: LoggedRequest): string {
+export function redactUrl({ originalUrl, routeOptions }: LoggedRequest): string {
   const shown = isWrite(routeOptions.config?.access) ? shownInWrites : shownInReads
   const [path = '', ...rest] = originalUrl.split('?')
   const parameters = rest.join('?').split('&')

@@ -11,13 +11,13 @@ declare module 'fastify' {
 }
 
 /** Returns the methods that a path supports, sorted. Empty for an unknown path. */
-export type MethodsOf = (path: string) => readonly string[]
+export type ListMethods = (path: string) => readonly string[]
 
 /**
  * Collects every route that is registered later. An unsupported method on a known path then returns 405 with `Allow`
  * instead of 404. This covers every method that Node.js parses.
  */
-export function noteMethods(app: App): MethodsOf {
+export function noteMethods(app: App): ListMethods {
   const taken = new Map<string, { readonly pattern: readonly string[]; readonly methods: Set<string> }>()
   app.addHook('onRoute', ({ url, method, config }) => {
     if (method === 'OPTIONS' || config?.partial) return

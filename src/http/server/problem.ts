@@ -20,7 +20,7 @@ export interface Problem {
 
 export const problemMediaType = 'application/problem+json; charset=utf-8'
 
-export function problemOf(
+export function buildProblem(
   error: Pick<FlagsError, 'code' | 'message' | 'faults'> &
     Partial<Pick<FlagsError, 'progress' | 'summary' | 'flagKey'>>,
   requestId?: string,

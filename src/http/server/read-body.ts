@@ -42,7 +42,7 @@ export interface BodyAccount {
 }
 
 /** Returns the body if all of it has arrived and it is not empty. */
-export function wholeBody(request: IncomingMessage): Buffer | null {
+export function readCompleteBody(request: IncomingMessage): Buffer | null {
   const { readableLength } = request
   // Without a length, Node.js 26 returns only the first chunk.
   return readableLength === Number(request.headers['content-length']) ? request.read(readableLength) : null
@@ -112,7 +112,7 @@ export function readBody(
 
   const rejection = announced === undefined ? null : excess(announced)
   // If the request had to wait, its body has already arrived.
-  const whole = rejection || !announced ? null : wholeBody(payload)
+  const whole = rejection || !announced ? null : readCompleteBody(payload)
   if (rejection) end(rejection)
   else if (whole) done(null, whole)
   // No body was announced, and the stream emits no more events.
@@ -127,7 +127,7 @@ function tooLarge(bytesMax: number): FlagsError {
 }
 
 /** Opens one request's account in a shared budget. */
-export function accountWith(budget: SharedQuota, holder: string) {
+export function openBodyAccount(budget: SharedQuota, holder: string) {
   let held = 0
   let isClosed = false
   return {

@@ -1,7 +1,7 @@
 import type { Logger } from 'pino'
 import type { ErrorCode } from '../../base/errors.ts'
 import type { App } from '../types.ts'
-import { isWrite, loggedUrl } from './logged-url.ts'
+import { isWrite, redactUrl } from './logged-url.ts'
 
 declare module 'fastify' {
   interface FastifyRequest {
@@ -26,7 +26,7 @@ export function logRequests(app: App, logger: Logger): void {
       const line = {
         reqId,
         method,
-        url: loggedUrl(request),
+        url: redactUrl(request),
         status: reply.statusCode,
         ms: Math.round(reply.elapsedTime),
       }

@@ -15,7 +15,7 @@ import { forEachYielding } from '../../base/pauses/yield-every.ts'
 import { Semaphore } from '../transport/semaphore.ts'
 import type { SharedQuota } from '../transport/shared-quota.ts'
 import { addVary } from './cache-control.ts'
-import { holderOf } from './large-responses.ts'
+import { identifyBudgetHolder } from './large-responses.ts'
 
 /** Approximate number of characters that are encoded together. */
 const pieceCharacters = 64 * 1024
@@ -41,14 +41,14 @@ export interface ResponseCache {
    * newest `version`, and calls `parts` to create a missing one. Rejects with OVERLOADED if too many documents are
    * being created.
    */
-  send(request: FastifyRequest, reply: FastifyReply, wanted: Wanted): Promise<FastifyReply>
+  send(request: FastifyRequest, reply: FastifyReply, wanted: ResponseSpec): Promise<FastifyReply>
   /** Returns the document that `send` would send. */
-  pack(request: Pick<FastifyRequest, 'caller' | 'headers' | 'ip'>, wanted: Wanted): Promise<Packed>
+  pack(request: Pick<FastifyRequest, 'caller' | 'headers' | 'ip'>, wanted: ResponseSpec): Promise<EncodedDocument>
   /** Returns other bytes that many clients need, within the same limits. */
   share(request: FastifyRequest, name: string, version: string, make: () => Promise<Buffer>): Promise<Buffer>
 }
 
-export interface Wanted {
+export interface ResponseSpec {
   readonly name: string
   readonly version: string
   /** The text in parts, each of which is quick to create. */
@@ -56,29 +56,29 @@ export interface Wanted {
 }
 
 /** A document in one encoding. */
-export interface Packed {
+export interface EncodedDocument {
   readonly bytes: Buffer
   readonly encoding: Encoding | 'identity'
 }
 
 /** Sends a caller-specific response. Large ones are compressed, because long lists are slow over a remote network. */
-export async function sendPacked(
+export async function sendCompressed(
   request: FastifyRequest,
   reply: FastifyReply,
   response: object,
 ): Promise<FastifyReply> {
   const text = JSON.stringify(response)
-  const encoding = text.length < largeResponseBytesMin ? 'identity' : encodingFor(request)
+  const encoding = text.length < largeResponseBytesMin ? 'identity' : negotiateEncoding(request)
   return sendJson(reply, encoding, encoding === 'identity' ? text : await encoders[encoding](Buffer.from(text)))
 }
 
 /** Returns the best encoding that the client accepts. */
-function encodingFor({ headers }: Pick<FastifyRequest, 'headers'>): Packed['encoding'] {
+function negotiateEncoding({ headers }: Pick<FastifyRequest, 'headers'>): EncodedDocument['encoding'] {
   const accepted = headers['accept-encoding']
   return (accepted !== undefined && negotiator.negotiate(String(accepted))) || 'identity'
 }
 
-function sendJson(reply: FastifyReply, encoding: Packed['encoding'], body: Buffer | string): FastifyReply {
+function sendJson(reply: FastifyReply, encoding: EncodedDocument['encoding'], body: Buffer | string): FastifyReply {
   if (encoding !== 'identity') reply.header('content-encoding', encoding)
   return addVary(reply, 'accept-encoding').header('content-type', 'application/json; charset=utf-8').send(body)
 }
@@ -93,7 +93,7 @@ export function createResponseCache(budget: SharedQuota, keptBytesMax = document
   function shared(holder: string, name: string, version: string, make: () => Promise<Buffer>): Promise<Buffer> {
     return kept.of(name, version, async () => {
       if (!budget.take(holder, 1)) throw tooManyDocuments()
-      const isFurther = budget.shareOf(holder).held > documentsOfCallerMin
+      const isFurther = budget.getShare(holder).held > documentsOfCallerMin
       const startBytes = madeBytes
       try {
         return await slots.take(async () => {
@@ -109,9 +109,9 @@ export function createResponseCache(budget: SharedQuota, keptBytesMax = document
   }
 
   const pack: ResponseCache['pack'] = async (request, { name, version, parts }) => {
-    const holder = holderOf(request)
-    const encoding = encodingFor(request)
-    const bytes = await shared(holder, name, version, async () => bytesOf(await parts()))
+    const holder = identifyBudgetHolder(request)
+    const encoding = negotiateEncoding(request)
+    const bytes = await shared(holder, name, version, async () => encodeParts(await parts()))
     if (encoding === 'identity' || bytes.length < compressedBytesMin) return { bytes, encoding: 'identity' }
     const encode = encoders[encoding]
     return { bytes: await shared(holder, `${encoding} ${name}`, version, () => encode(bytes)), encoding }
@@ -119,7 +119,7 @@ export function createResponseCache(budget: SharedQuota, keptBytesMax = document
 
   return {
     pack,
-    share: (request, name, version, make) => shared(holderOf(request), name, version, make),
+    share: (request, name, version, make) => shared(identifyBudgetHolder(request), name, version, make),
     async send(request, reply, wanted) {
       const { encoding, bytes } = await pack(request, wanted)
       return sendJson(reply, encoding, bytes)
@@ -179,7 +179,7 @@ class KeptDocuments {
 }
 
 /** Encodes the parts of a text, and yields to the event loop in between. */
-export async function bytesOf(parts: Iterable<string>): Promise<Buffer> {
+export async function encodeParts(parts: Iterable<string>): Promise<Buffer> {
   const pieces: Buffer[] = []
   let text = ''
   await forEachYielding(parts, (part) => {

@@ -19,7 +19,7 @@ declare module 'fastify' {
  */
 export async function protectBrowsers(scope: App, { tls }: { readonly tls: boolean }): Promise<void> {
   // Created once, because helmet would create them again for each request.
-  const headers = headersOf({
+  const headers = collectHelmetHeaders({
     contentSecurityPolicy: { useDefaults: false, directives: { defaultSrc: ["'none'"], frameAncestors: ["'none'"] } },
     // Only with TLS, because browsers apply this header to all ports of the host.
     strictTransportSecurity: tls,
@@ -34,14 +34,14 @@ export async function protectBrowsers(scope: App, { tls }: { readonly tls: boole
     route.onRequest = [route.onRequest ?? []].flat()
     route.onRequest.push((_request, reply, done) => {
       const name = 'content-security-policy'
-      reply.header(name, headersOf({ contentSecurityPolicy })[name])
+      reply.header(name, collectHelmetHeaders({ contentSecurityPolicy })[name])
       done()
     })
   })
 }
 
 /** Returns the headers that helmet sets. */
-function headersOf(options: HelmetOptions): OutgoingHttpHeaders {
+function collectHelmetHeaders(options: HelmetOptions): OutgoingHttpHeaders {
   const request = new IncomingMessage(new Socket())
   const response = new ServerResponse(request)
   helmet(options)(request, response, () => {})

@@ -3,8 +3,8 @@ import { jsonDepthMax, yamlBytesMax } from '../../base/limits.ts'
 import { findIllFormed } from '../../evaluation/model/values/well-formed.ts'
 import type { SharedQuota } from '../transport/shared-quota.ts'
 import type { App } from '../types.ts'
-import { textOf } from './json-body.ts'
-import { accountWith, readBody } from './read-body.ts'
+import { decodeBody } from './json-body.ts'
+import { openBodyAccount, readBody } from './read-body.ts'
 import { type YamlNotes, YamlThreads } from './yaml-threads.ts'
 
 /** `application/yaml` (RFC 9512) and its predecessors. */
@@ -27,7 +27,7 @@ export function createYamlParser(): ParseYaml {
 /** Accepts YAML bodies on the routes of a scope, within the budget. */
 export function acceptYaml(scope: App, budget: SharedQuota, parse: ParseYaml): void {
   scope.addContentTypeParser(yamlMediaType, (request, payload, done) => {
-    const account = () => accountWith(budget, request.caller?.id ?? request.ip)
+    const account = () => openBodyAccount(budget, request.caller?.id ?? request.ip)
     readBody(request, payload, account, (error, bytes = Buffer.alloc(0)) => {
       if (error) done(error)
       else parse(bytes).then((value) => done(null, value), done)
@@ -38,7 +38,7 @@ export function acceptYaml(scope: App, budget: SharedQuota, parse: ParseYaml): v
 const notesByValue = new WeakMap<object, YamlNotes>()
 
 /** Returns the notes on a parsed body, which are empty for JSON. */
-export function yamlNotesOf(body: unknown): YamlNotes {
+export function getYamlNotes(body: unknown): YamlNotes {
   return notesByValue.get(body as object) ?? { ambiguous: [], lacksSegments: false, ignored: [] }
 }
 
@@ -52,7 +52,7 @@ function busy(): FlagsError {
 async function parseYaml(bytes: Buffer, threads: YamlThreads): Promise<unknown> {
   if (bytes.length > yamlBytesMax)
     throw new FlagsError('TOO_LARGE', `YAML documents are limited to ${yamlBytesMax} bytes. Send larger ones as JSON.`)
-  const { value, notes, message } = await threads.parse(textOf(bytes))
+  const { value, notes, message } = await threads.parse(decodeBody(bytes))
   if (message !== undefined) throw new FlagsError('MALFORMED', `Invalid YAML: ${message}`)
   const issue = findIllFormed(value, jsonDepthMax)
   if (issue)

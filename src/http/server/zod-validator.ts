@@ -21,7 +21,7 @@ export const zodValidator: FastifySchemaCompiler<z.ZodType> = ({ schema, httpPar
 }
 
 /** Parses `data` with a schema, or throws MALFORMED. `path` says where `data` is in the request. */
-export function parsed<S extends z.ZodType>(schema: S, data: unknown, path = ''): z.infer<S> {
+export function parseOrThrow<S extends z.ZodType>(schema: S, data: unknown, path = ''): z.infer<S> {
   const result = schema.safeParse(data, withKnownNames)
   if (!result.success) throw malformed(result.error, path)
   return result.data

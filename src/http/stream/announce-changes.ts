@@ -28,14 +28,14 @@ export async function announceChanges(reply: FastifyReply, asked: Reader, deps: 
   /** The root of the last change that the client has received or does not need. */
   let sent = isNew ? frames.newest() : lastSeen
   const stream = openClientStream(reply, { catchUp: tell }, deps)
-  const kind = kindOf(request, reader)
+  const kind = classifyClient(request, reader)
   const client = kind && noteStream(clients, reply, { kind, canAnswer: true })
   const reloads = new ReloadEvents(peerProgress)
   let knowsIsolation = kind !== 'FlagsClient' || reply.hasHeader('flags-stale')
 
   /** Readers that do not evaluate need only the versions. */
   function causesLoad(frame: Buffer): boolean {
-    return client ? frames.contentOf(frame) !== 'definitions' : frames.contentOf(frame) === 'nothing'
+    return client ? frames.classifyFrame(frame) !== 'definitions' : frames.classifyFrame(frame) === 'nothing'
   }
 
   function tell(): void {
@@ -68,7 +68,7 @@ export async function announceChanges(reply: FastifyReply, asked: Reader, deps: 
 }
 
 /** Returns undefined for `flags-mesh watch` and programs like curl, which do not evaluate. */
-function kindOf({ headers }: FastifyRequest, { dialect }: Reader): ClientKind | undefined {
+function classifyClient({ headers }: FastifyRequest, { dialect }: Reader): ClientKind | undefined {
   if (dialect === 'ofrep') return 'OpenFeature'
   return headers.accept?.startsWith('text/event-stream') ? 'FlagsClient' : undefined
 }

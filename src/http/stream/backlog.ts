@@ -2,7 +2,7 @@ import type { Writable } from 'node:stream'
 import { streamBacklogBytesMax } from '../../base/limits.ts'
 
 /** A stream with the data that its client has not read yet. */
-export interface Waiting {
+export interface BackloggedStream {
   readonly sink: Writable
   /** The last time when the client had read everything or a slice, in monotonic milliseconds. */
   readonly emptyMs: number
@@ -21,7 +21,7 @@ export function isShared(frame: Buffer): boolean {
  * Tracks the memory used by unsent stream data. A shared frame counts once. The largest frame is exempt, so that
  * clients can receive a ruleset of any size.
  */
-export class Backlog<Stream extends Waiting> {
+export class Backlog<Stream extends BackloggedStream> {
   bytes = 0
   readonly #waiting: Stream[]
   /** The number of streams with each frame that counts. */
@@ -32,7 +32,7 @@ export class Backlog<Stream extends Waiting> {
     let largest: Buffer | undefined
     for (const stream of this.#waiting) {
       const { shared } = stream
-      this.bytes += ownBytesOf(stream)
+      this.bytes += countOwnBytes(stream)
       if (!shared) continue
       this.#holders.set(shared, (this.#holders.get(shared) ?? 0) + 1)
       if (shared.length > (largest?.length ?? 0)) largest = shared
@@ -49,7 +49,7 @@ export class Backlog<Stream extends Waiting> {
     for (const stream of costly.sort((a, b) => a.emptyMs - b.emptyMs)) {
       if (this.bytes <= bytesMax) break
       removed.push(stream)
-      this.bytes -= ownBytesOf(stream)
+      this.bytes -= countOwnBytes(stream)
       const { shared } = stream
       if (!shared) continue
       const left = (this.#holders.get(shared) ?? 0) - 1
@@ -60,6 +60,6 @@ export class Backlog<Stream extends Waiting> {
   }
 }
 
-function ownBytesOf({ sink, shared, isSliced }: Waiting): number {
+function countOwnBytes({ sink, shared, isSliced }: BackloggedStream): number {
   return Math.max(0, sink.writableLength - (isSliced ? 0 : (shared?.length ?? 0)))
 }

@@ -2,7 +2,7 @@ import { BoundedCache } from '../../base/cache/bounded-cache.ts'
 import { missedFramesMax, streamFrameBytesMax } from '../../base/limits.ts'
 import type { Catalog } from '../../catalog/ports.ts'
 import type { ChangedVersions } from '../../evaluation/ruleset/versions.ts'
-import { rulesetFor } from '../access/ruleset-for.ts'
+import { restrictRuleset } from '../access/ruleset-for.ts'
 import { rulesetFormat, type ViewedScope, viewChange } from '../views/ruleset-view.ts'
 import type { RecentChanges } from './recent-changes.ts'
 import { eventFrame } from './sse.ts'
@@ -50,13 +50,13 @@ const ofrep: Dialect = {
   greeting: refetch,
   changed: refetch,
   resync: refetch,
-  // The client returns the entity tag with its next evaluation. See `questionIn`.
+  // The client returns the entity tag with its next evaluation. See `splitEventEtag`.
   question: (text, root) => refetch(`${root}${questionMark}${text}`).toString(),
 }
 const questionMark = '~'
 
 /** Splits the ETag of an OpenFeature event into the root hash and a confirmation request. */
-export function questionIn(etag: string): readonly [root: string, question: string | undefined] {
+export function splitEventEtag(etag: string): readonly [root: string, question: string | undefined] {
   const [root = '', question] = etag.split(questionMark)
   return [root, question]
 }
@@ -93,7 +93,7 @@ export interface Frames {
   /** Returns the frame that makes a client load its flags. */
   resync(dialect: DialectName): Buffer
   /** Returns what a frame of `missed` says about the changes. */
-  contentOf(frame: Buffer): 'definitions' | 'versions' | 'nothing'
+  classifyFrame(frame: Buffer): 'definitions' | 'versions' | 'nothing'
 }
 
 export function createFrames(catalog: Pick<Catalog, 'root' | 'ruleset'>, recent: RecentChanges): Frames {
@@ -109,31 +109,35 @@ export function createFrames(catalog: Pick<Catalog, 'root' | 'ruleset'>, recent:
    * Returns the cache key of a reader. Clients can invent environments, so those that no flag names share the key of
    * the default one.
    */
-  function nameOf({ dialect, namespace, forPage, definitionsOf }: Reader): string {
+  function toCacheKey({ dialect, namespace, forPage, definitionsOf }: Reader): string {
     if (definitionsOf === undefined) return `${dialect} ${namespace} ${forPage}`
     const environment = catalog.ruleset.environment(namespace, definitionsOf.environment)
     const { private: isPrivate, authors, schema, selection } = definitionsOf
     return `${dialect} ${namespace} ${environment} ${forPage} ${isPrivate} ${authors} ${schema} ${JSON.stringify(selection) ?? ''}`
   }
 
-  function frameOf(reader: Reader, root: string, change: ChangedVersions): Buffer | undefined {
+  function buildFrame(reader: Reader, root: string, change: ChangedVersions): Buffer | undefined {
     const count = change.flags.size + change.segments.size
     if (count === 0) return undefined
     const dialect = dialects[reader.dialect]
     if (count > changedMax) return dialect.resync(root)
-    const definitions = definitionsFor(reader, change)
+    const definitions = collectDefinitions(reader, change)
     const frame = dialect.changed(root, change, definitions)
     if (dialect !== ofrep) contents.set(frame, definitions ? 'definitions' : 'versions')
     return frame.length > streamFrameBytesMax ? dialect.resync(root) : frame
   }
 
   /** Returns undefined if the reader does not want definitions, or if they do not fit. The client then fetches them. */
-  function definitionsFor(reader: Reader, change: ChangedVersions): object | undefined {
+  function collectDefinitions(reader: Reader, change: ChangedVersions): object | undefined {
     const { namespace, forPage, definitionsOf } = reader
     if (definitionsOf === undefined || change.flags.size + change.segments.size > definitionsMax) return undefined
     const environment = catalog.ruleset.environment(namespace, definitionsOf.environment)
     const viewed = { ...definitionsOf, namespace, environment }
-    const { removed, flags, segments } = viewChange(rulesetFor(catalog.ruleset, { browser: forPage }), viewed, change)
+    const { removed, flags, segments } = viewChange(
+      restrictRuleset(catalog.ruleset, { browser: forPage }),
+      viewed,
+      change,
+    )
     const ruleset = { format: rulesetFormat, root: catalog.root(), removed, flags: [...flags], segments: [...segments] }
     return JSON.stringify(ruleset).length > streamFrameBytesMax / 2 ? undefined : ruleset
   }
@@ -143,7 +147,7 @@ export function createFrames(catalog: Pick<Catalog, 'root' | 'ruleset'>, recent:
     question: (dialect, text) => dialects[dialect].question(text, recent.current()),
     greeting: (dialect) => dialects[dialect].greeting(recent.current()),
     resync: (dialect) => dialects[dialect].resync(recent.current()),
-    contentOf: (frame) => contents.get(frame) ?? 'nothing',
+    classifyFrame: (frame) => contents.get(frame) ?? 'nothing',
 
     shared(reader) {
       const name = JSON.stringify(reader)
@@ -158,11 +162,11 @@ export function createFrames(catalog: Pick<Catalog, 'root' | 'ruleset'>, recent:
       if (root === missedRoot && latest?.reader === reader && latest.lastSeen === lastSeen) return latest.frame
       if (root !== missedRoot) missedFrames.clear()
       missedRoot = root
-      const name = `${nameOf(reader)} ${lastSeen}`
+      const name = `${toCacheKey(reader)} ${lastSeen}`
       let frame = missedFrames.get(name)
       if (frame === undefined) {
         const change = recent.since(lastSeen, reader.namespace, reader.forPage)
-        frame = change ? (frameOf(reader, root, change) ?? null) : dialects[reader.dialect].resync(root)
+        frame = change ? (buildFrame(reader, root, change) ?? null) : dialects[reader.dialect].resync(root)
         missedFrames.set(name, frame)
       }
       latest = { reader, lastSeen, frame: frame ?? undefined }

@@ -18,12 +18,12 @@ const storedBytesMax = 8 * 1024
 const deflate = promisify(deflateRaw)
 
 /** Compresses a frame for many clients, on the thread pool. */
-export function sharedBlocks(frame: Buffer): Promise<Buffer> {
+export function compressSharedFrame(frame: Buffer): Promise<Buffer> {
   return deflate(frame, { finishFlush, level: 5 })
 }
 
 /** Encodes a frame for one client. Small frames go uncompressed, in a stored block (RFC 1951, section 3.2.4). */
-export function ownBlocks(frame: Buffer): Buffer {
+export function encodeOwnFrame(frame: Buffer): Buffer {
   if (frame.length > storedBytesMax) return deflateRawSync(frame, { finishFlush, level: 1 })
   const head = Buffer.alloc(5)
   head.writeUInt16LE(frame.length, 1)

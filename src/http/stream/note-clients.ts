@@ -8,7 +8,7 @@ import { pollerOf } from '../../receipts/client.ts'
 import type { ConnectedClients } from '../../receipts/connected-clients.ts'
 import { StreamClient } from '../../receipts/stream-client.ts'
 import type { Caller } from '../access/authenticator.ts'
-import { scopeOfRequest } from '../access/scope.ts'
+import { resolveRequestScope } from '../access/scope.ts'
 import { isForwarded } from '../transport/client-addresses.ts'
 import { onClose } from '../transport/on-close.ts'
 import type { App } from '../types.ts'
@@ -39,10 +39,10 @@ export function noteClients(app: App, clients: ConnectedClients): void {
     route.onResponse.push((request, reply, done) => {
       const isUnchanged = reply.statusCode === 304
       const isStream = reply.getHeader('content-type') === 'text/event-stream'
-      if (reports) clients.reported(programOf(request), request.socket)
+      if (reports) clients.reported(identifyProgram(request), request.socket)
       else if (!isStream && (isUnchanged || reply.statusCode === 200)) {
         const startedMs = performance.now() - reply.elapsedTime
-        const poll = pollOf(contactOf(request), { kind, isEvaluated, isUnchanged, startedMs })
+        const poll = toPoll(toContact(request), { kind, isEvaluated, isUnchanged, startedMs })
         if (poll) clients.polled(poll)
       }
       done()
@@ -56,10 +56,10 @@ export function noteStream(
   { request, raw }: FastifyReply,
   { kind, canAnswer }: { readonly kind: ClientKind; readonly canAnswer: boolean },
 ): StreamClient {
-  const stream = new StreamClient(describe(contactOf(request), kind), canAnswer)
+  const stream = new StreamClient(describe(toContact(request), kind), canAnswer)
   // Workers connect over a Unix socket, which has no address.
   const isFromWorker = request.socket.remoteAddress === undefined
-  onClose(raw, clients.addStream(stream, programOf(request), readIdentity(request.headers, isFromWorker)))
+  onClose(raw, clients.addStream(stream, identifyProgram(request), readIdentity(request.headers, isFromWorker)))
   return stream
 }
 
@@ -77,10 +77,10 @@ export interface PollResult {
  * Returns undefined for applications that fetch before every use: serverless functions, and servers that evaluate for
  * many users. The latter send no ETag.
  */
-export function pollOf(contact: Contact, { kind, isEvaluated, isUnchanged, startedMs }: PollResult): Poll | undefined {
+export function toPoll(contact: Contact, { kind, isEvaluated, isUnchanged, startedMs }: PollResult): Poll | undefined {
   const { accept, 'if-none-match': etag, 'last-event-id': position } = contact.headers
   if ((isEvaluated && (etag ?? position) === undefined) || accept?.includes(';transient=true')) return undefined
-  const program = programOf(contact)
+  const program = identifyProgram(contact)
   const poller = pollerOf(contact, program)
   return {
     id: isEvaluated ? `${poller} ${murmur32(JSON.stringify(contact.asked))}` : poller,
@@ -88,13 +88,13 @@ export function pollOf(contact: Contact, { kind, isEvaluated, isUnchanged, start
     description: describe(contact, kind),
     program,
     isUnchanged,
-    statedIntervalMs: statedIntervalIn(contact.headers),
+    statedIntervalMs: readPollInterval(contact.headers),
     startedMs,
   }
 }
 
 /** Returns the polling interval that an SDK reports, in milliseconds. */
-function statedIntervalIn(headers: IncomingHttpHeaders): number | undefined {
+function readPollInterval(headers: IncomingHttpHeaders): number | undefined {
   const stated = Number(headers['unleash-interval'])
   return stated > 0 ? stated : undefined
 }
@@ -109,9 +109,9 @@ export interface Contact extends Scope {
 }
 
 /** Describes a request that Fastify has parsed. */
-function contactOf(request: FastifyRequest): Contact {
+function toContact(request: FastifyRequest): Contact {
   const { headers, ip, caller, params, body } = request
-  return { ...scopeOfRequest(request), headers, ip, caller, asked: [params, body] }
+  return { ...resolveRequestScope(request), headers, ip, caller, asked: [params, body] }
 }
 
 function describe({ namespace, environment, headers, ip, caller }: Contact, kind: ClientKind): ClientDescription {
@@ -122,7 +122,7 @@ function describe({ namespace, environment, headers, ip, caller }: Contact, kind
     environment: detach(environment),
     kind,
     name,
-    instance: instanceIn(headers),
+    instance: readInstanceId(headers),
     address: detach(ip),
   }
 }
@@ -131,10 +131,10 @@ function describe({ namespace, environment, headers, ip, caller }: Contact, kind
  * Identifies a program by the id that its SDK generates. All other properties can be equal for several programs, so
  * they count together. Users choose the instance id of Unleash, and its SDK for Python 5 has a constant one.
  */
-function programOf({ headers, ip, caller }: Pick<Contact, 'headers' | 'ip' | 'caller'>): string {
-  const id = generatedIdIn(headers)
+function identifyProgram({ headers, ip, caller }: Pick<Contact, 'headers' | 'ip' | 'caller'>): string {
+  const id = readGeneratedId(headers)
   if (id !== undefined) return id
-  const instance = instanceIn(headers)
+  const instance = readInstanceId(headers)
   return `${ip} ${caller?.id} ${short(headers['unleash-appname'])} ${instance ?? short(headers['user-agent'])}`
 }
 
@@ -147,11 +147,11 @@ function readIdentity(headers: IncomingHttpHeaders, isFromWorker = false): Clien
     : undefined
 }
 
-function generatedIdIn(headers: IncomingHttpHeaders): string | undefined {
+function readGeneratedId(headers: IncomingHttpHeaders): string | undefined {
   return short(headers['x-launchdarkly-instance-id'] ?? headers['unleash-connection-id'])
 }
 
-function instanceIn(headers: IncomingHttpHeaders): string | undefined {
+function readInstanceId(headers: IncomingHttpHeaders): string | undefined {
   return short(headers['flags-instance'] ?? headers['unleash-instanceid'])
 }
 

@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { BoundedCache } from '../../base/cache/bounded-cache.ts'
 import type { Catalog } from '../../catalog/ports.ts'
-import { missingNodes, otherNodes } from '../other-nodes.ts'
+import { listMissingNodes, listOtherNodes } from '../other-nodes.ts'
 import type { NodeView } from '../ports.ts'
 
 /** Time for which an event waits for the peers. It usually saves each client a second load. */
@@ -58,7 +58,7 @@ export class PeerProgress {
   /** True if the peers serve all changes. Otherwise, it asks them. */
   checkServed(): boolean {
     if (this.servedMs < this.#changedMs && !this.#isChecking) {
-      if (otherNodes(this.#deps.node).length === 0) this.servedMs = performance.now()
+      if (listOtherNodes(this.#deps.node).length === 0) this.servedMs = performance.now()
       else void this.#askPeers()
     }
     return this.servedMs >= this.#changedMs
@@ -83,7 +83,7 @@ export class PeerProgress {
     const registerKeys = [...this.#unchecked.keys()]
     this.#unchecked.clear()
     const lacking = await this.#deps.catalog.servingPeers.awaitRegisters(registerKeys)
-    const dead = missingNodes(this.#deps.node)
+    const dead = listMissingNodes(this.#deps.node)
     this.#noteFailed([...lacking, ...dead.map(({ address }) => address)], registerKeys)
     this.servedMs = startedMs
     this.#isChecking = false
@@ -112,9 +112,9 @@ export class PeerProgress {
     while (this.#failed.size > 0) {
       await delay(recoveryMs, undefined, { ref: false })
       const watched = [...this.#failed]
-      const isAnyLive = otherNodes(node).some(({ address, state }) => state !== 'dead' && this.#failed.has(address))
+      const isAnyLive = listOtherNodes(node).some(({ address, state }) => state !== 'dead' && this.#failed.has(address))
       const lacking = isAnyLive ? await catalog.servingPeers.awaitRegisters([...this.#missed.keys()]) : []
-      const behind = otherNodes(node).filter(({ address, state }) => state === 'dead' || lacking.includes(address))
+      const behind = listOtherNodes(node).filter(({ address, state }) => state === 'dead' || lacking.includes(address))
       const recovered = watched.filter((address) => !behind.some((member) => member.address === address))
       const mayServe = behind.some(({ state, stateMs }) => state !== 'dead' || (stateMs ?? 0) < recentFailureMs)
       for (const address of recovered) this.#failed.delete(address)

@@ -36,12 +36,12 @@ interface RememberedChange extends CatalogChange {
   readonly hidden: HiddenFlags
 }
 
-export function recentChanges(catalog: ChangingCatalog): RecentChanges {
+export function trackRecentChanges(catalog: ChangingCatalog): RecentChanges {
   const serverFlags = new ServerFlags(catalog.ruleset)
   let base = catalog.root()
   let changes: RememberedChange[] = []
   const stop = catalog.onChange((change) => {
-    changes.push({ ...change, root: nameOf(change), hidden: serverFlags.hiddenIn(change) })
+    changes.push({ ...change, root: identifyChange(change), hidden: serverFlags.findHidden(change) })
     if (changes.length < 2 * changesRememberedMax) return
     base = changes[changesRememberedMax - 1]?.root ?? base
     changes = changes.slice(changesRememberedMax)
@@ -92,7 +92,7 @@ export function recentChanges(catalog: ChangingCatalog): RecentChanges {
 }
 
 /** Adds the time to the root of a scheduled change, which does not change the root itself. */
-function nameOf({ root, elapsed }: CatalogChange): string {
+function identifyChange({ root, elapsed }: CatalogChange): string {
   const last = elapsed?.at(-1)
   return last ? `${root}.${last.atMs.toString(36)}` : root
 }

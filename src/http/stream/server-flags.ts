@@ -18,7 +18,7 @@ export class ServerFlags {
     this.#ruleset = ruleset
   }
 
-  hiddenIn({ namespaces, wasPrepared }: CatalogChange): HiddenFlags {
+  findHidden({ namespaces, wasPrepared }: CatalogChange): HiddenFlags {
     return new Map(
       [...namespaces].map(([namespace, { flags }]) => [
         namespace,

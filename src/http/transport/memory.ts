@@ -118,7 +118,7 @@ export function saveMemory(bytes: number): void {
 }
 
 /** Like `saveMemory`, but only during `work`, because V8 only accepts cached code from a process with default flags. */
-export function savingMemory(bytes: number, work: () => void): void {
+export function runSavingMemory(bytes: number, work: () => void): void {
   saveMemory(bytes)
   work()
   if (bytes < normalBytes) setFlagsFromString('--heap-growing-percent=0')

@@ -25,14 +25,14 @@ export class SharedQuota {
   }
 
   /** Returns a holder's current usage and limit. */
-  shareOf(holder: string): { readonly held: number; readonly most: number } {
+  getShare(holder: string): { readonly held: number; readonly most: number } {
     const held = this.#held.get(holder) ?? 0
     return { held, most: Math.floor((this.max - this.#used + held) / 2) }
   }
 
   /** Takes the amount for the holder. Returns false, without taking anything, if that exceeds its share. */
   take(holder: string, amount: number): boolean {
-    const { held, most } = this.shareOf(holder)
+    const { held, most } = this.getShare(holder)
     if (held + amount > most || this.#used + amount > this.#room()) {
       this.#rejected++
       return false

@@ -4,7 +4,7 @@ import type { Permissions } from '../../catalog/audit-log/permissions.ts'
 import type { Catalog } from '../../catalog/ports.ts'
 
 /** Returns one line of a history. */
-export function summaryOf(entry: LogEntry): object {
+export function summarizeEntry(entry: LogEntry): object {
   const { version, at, actor, node, change, reason, requestId, approval, stops, explains, conflict } = entry
   const common = { version, at, actor, node, change, reason, requestId, approval, stops }
   return { ...common, explains: explains?.version, conflict: conflict || undefined }
@@ -19,7 +19,7 @@ export async function readWholeEntry(permissions: Permissions, log: Catalog['log
     return kind === 'hook' ? permissions.hook(definition) : permissions.flag(definition)
   }
   return {
-    ...summaryOf(permissions.entry(entry)),
+    ...summarizeEntry(permissions.entry(entry)),
     ...(namespace !== '' && { namespace }),
     kind,
     key,

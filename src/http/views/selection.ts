@@ -19,12 +19,12 @@ export interface Selection {
 }
 
 /** Returns undefined if the query selects all flags. */
-export function selectionOf({ keys, prefix, tag }: Selection): Selection | undefined {
+export function readSelection({ keys, prefix, tag }: Selection): Selection | undefined {
   return keys === undefined && prefix === undefined && tag === undefined ? undefined : { keys, prefix, tag }
 }
 
 /** Returns a test for whether a flag key is in the selection. */
-export function selects(
+export function createKeyFilter(
   ruleset: Pick<Ruleset, 'flag'>,
   namespace: string,
   { keys, prefix = '', tag }: Selection,

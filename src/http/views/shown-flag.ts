@@ -4,7 +4,7 @@ import { viewInEnvironment } from '../../evaluation/model/environment-view.ts'
 import type { Flag } from '../../evaluation/model/model.ts'
 
 /** Returns a flag, whole or in one environment, without anything that the caller may not see. */
-export function shownFlag(
+export function redactFlag(
   permissions: Permissions,
   flag: Flag,
   environment: string | undefined,

@@ -1,7 +1,7 @@
 import type { Server } from 'node:http'
 import type { Logger } from 'pino'
 import type { Callers } from '../access/callers.ts'
-import { secretOf } from '../access/guard.ts'
+import { readSecret } from '../access/guard.ts'
 import type { ClientDeps, ClientRoute } from '../evaluation/client-route.ts'
 import type { FastRouterDeps } from '../fast-path/fast-router.ts'
 import { FastRouter } from '../fast-path/fast-router.ts'
@@ -41,8 +41,8 @@ export function createEvaluationServer(deps: EvaluationServerDeps): Server {
   fastRouter.open({ ...deps, addresses, callers: keys, streamToken: keys?.streamToken ?? (() => undefined) })
   for (const route of deps.routes) fastRouter.add(route, (_status, seconds) => countRequest(seconds))
   const onward = proxyTo(socketPath, streams, (request) => {
-    const secret = secretOf(request)
-    const id = secret === undefined ? fastRouter.keyIdIn(request) : undefined
+    const secret = readSecret(request)
+    const id = secret === undefined ? fastRouter.findKeyId(request) : undefined
     if (secret !== undefined) keys?.learn({ form: 'secret', text: secret })
     else if (id) keys?.learn({ form: 'id', text: id })
   })

@@ -4,8 +4,8 @@ import { connect, type Socket } from 'node:net'
 import { setTimeout as delay } from 'node:timers/promises'
 import { streamStalledMs } from '../../base/limits.ts'
 import { Agent, request as send } from '../../base/node-http.ts'
-import { hasMuchToCome } from '../server/errors.ts'
-import { type Problem, problemMediaType, problemOf } from '../server/problem.ts'
+import { hasLargeUnreadBody } from '../server/errors.ts'
+import { buildProblem, type Problem, problemMediaType } from '../server/problem.ts'
 import { withStatusForProxy } from '../server/safe-retries.ts'
 import { lingerBeforeClose } from '../transport/linger.ts'
 import { onClose } from '../transport/on-close.ts'
@@ -46,23 +46,26 @@ export function proxyTo(
     const { method, url: path, socket } = request
     if (socket.destroyed) return
     let isAnswered = false
-    const onward = send({ socketPath: socketPath(), agent, method, path, headers: headersOf(request) }, (result) => {
-      isAnswered = true
-      const { statusCode = 502, headers } = result
-      if (statusCode < 400) onAnswered(request)
-      const isRejected = statusCode >= 400 && hasMuchToCome(request)
-      if (isRejected) lingerBeforeClose(socket)
-      const isLast = isRejected || headers.connection === 'close' || response.getHeader('connection') === 'close'
-      response.writeHead(statusCode, { ...without(headers), ...(isLast && { connection: 'close' }) })
-      // While the client does not read, this thread does not notice that the main thread has closed the response.
-      response.setTimeout(stalledMs, () => response.writableLength > 0 && response.destroy())
-      // Event streams start before their first event.
-      if (headers['content-length'] === undefined) response.flushHeaders()
-      // Not `pipeline`, which creates an abort signal and an error for each response.
-      result.once('close', () => result.complete || response.destroy())
-      if (headers[streamIdHeader] === undefined) result.pipe(response)
-      else streams.add(Number(headers[streamIdHeader]), result, response)
-    })
+    const onward = send(
+      { socketPath: socketPath(), agent, method, path, headers: forwardHeaders(request) },
+      (result) => {
+        isAnswered = true
+        const { statusCode = 502, headers } = result
+        if (statusCode < 400) onAnswered(request)
+        const isRejected = statusCode >= 400 && hasLargeUnreadBody(request)
+        if (isRejected) lingerBeforeClose(socket)
+        const isLast = isRejected || headers.connection === 'close' || response.getHeader('connection') === 'close'
+        response.writeHead(statusCode, { ...without(headers), ...(isLast && { connection: 'close' }) })
+        // While the client does not read, this thread does not notice that the main thread has closed the response.
+        response.setTimeout(stalledMs, () => response.writableLength > 0 && response.destroy())
+        // Event streams start before their first event.
+        if (headers['content-length'] === undefined) response.flushHeaders()
+        // Not `pipeline`, which creates an abort signal and an error for each response.
+        result.once('close', () => result.complete || response.destroy())
+        if (headers[streamIdHeader] === undefined) result.pipe(response)
+        else streams.add(Number(headers[streamIdHeader]), result, response)
+      },
+    )
     // The progress of a large frame. See `readFrame`.
     onward.on('information', ({ statusCode }) => {
       if (statusCode === 102) response.writeProcessing()
@@ -105,14 +108,14 @@ const gone: Problem = {
   code: 'OVERLOADED',
 }
 
-const unconfirmed = problemOf({
+const unconfirmed = buildProblem({
   code: 'WRITE_UNCONFIRMED',
   message:
     "This node's main thread stopped responding after it received the request. Read the current state before you retry.",
   faults: [],
 })
 
-function headersOf({ method, headers, socket }: IncomingMessage): IncomingHttpHeaders {
+function forwardHeaders({ method, headers, socket }: IncomingMessage): IncomingHttpHeaders {
   const own = without(headers)
   for (const name of Object.keys(own))
     if (name.startsWith('x-forwarded-') && name !== 'x-forwarded-prefix') delete own[name]

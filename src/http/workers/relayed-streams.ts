@@ -46,7 +46,7 @@ export class RelayedStreams {
   }
 
   /** Returns the destination for a new response's events. Without workers, that is the response itself. */
-  readonly sinkOf = (response: Writable): Writable => {
+  readonly openSink = (response: Writable): Writable => {
     if (!this.#hasWorkers || !hasConnection(response)) return response
     const id = ++this.#lastId
     const stream = new RelayedStream(id, response)
@@ -155,7 +155,7 @@ class Outbox {
     const isText = typeof data === 'string'
     if (!isText || ids.at(-1) !== id) {
       ids.push(id)
-      frames.push(this.#entryOf(isText ? noFrame : data).number)
+      frames.push(this.#registerFrame(isText ? noFrame : data).number)
       texts.push('')
     }
     if (isText) texts[texts.length - 1] += data
@@ -163,17 +163,17 @@ class Outbox {
 
   /** Makes the worker keep a frame for further streams until `release`. */
   hold(frame: Buffer): void {
-    this.#entryOf(frame).holders++
+    this.#registerFrame(frame).holders++
   }
 
   release(frame: Buffer): void {
-    const entry = this.#entryOf(frame)
+    const entry = this.#registerFrame(frame)
     if (--entry.holders > 0) return
     this.#frames.delete(frame)
     this.batch().released.push(entry.number)
   }
 
-  #entryOf(frame: Buffer): { readonly number: number; holders: number } {
+  #registerFrame(frame: Buffer): { readonly number: number; holders: number } {
     return this.#frames.getOrInsertComputed(frame, () => {
       const number = ++this.#lastNumber
       // A copy, because a message would contain the whole memory of a view.

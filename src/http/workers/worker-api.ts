@@ -24,7 +24,7 @@ declare module 'fastify' {
 export interface WorkerApi {
   readonly streams: Pick<RelayedStreams, 'connect'>
   /** Returns the holder of a key that was accepted before. Returns null if it is unknown or has a rate limit. */
-  holderOf(key: PresentedKey): KeyHolder | null
+  findKeyHolder(key: PresentedKey): KeyHolder | null
   /** Adds the counts of a worker since its last call. */
   count(answered: Served): void
   /** Counts the confirmations that clients have sent to a worker. */
@@ -117,7 +117,7 @@ export function allowWorkers(app: App, deps: WorkerDeskDeps): void {
       for (const ofRollout of exposures) expose(ofRollout)
       for (const poll of polls) clients.polled(poll)
     },
-    holderOf({ form, text }) {
+    findKeyHolder({ form, text }) {
       const nowMs = nodeTime.wallMs()
       const credential = form === 'id' ? callers?.recallPage(text, nowMs) : callers?.recall(text, nowMs)
       // The main thread counts all requests of keys with a limit.

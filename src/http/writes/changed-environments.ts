@@ -29,7 +29,7 @@ export function reportChangedEnvironments(app: App, ruleset: Ruleset): void {
   const report: onSendHookHandler = (request, reply, payload, done) => {
     const changes = changesOf.get(request)
     if (!changes || reply.statusCode >= 300) return done(null, payload)
-    yieldEvery(changedEnvironments(ruleset, changes, request.permissions)).then((names) => {
+    yieldEvery(listChangedEnvironments(ruleset, changes, request.permissions)).then((names) => {
       const list = [...names].sort().map(encodeURIComponent).join(',')
       const shown = list.length > charactersMax ? list.slice(0, list.lastIndexOf(',', charactersMax)) : list
       if (shown !== '') reply.header('flags-environments', shown)
@@ -48,7 +48,7 @@ function changedFlags(changes: readonly ResourceChange[]): string {
   return flags.map(({ namespace, key }) => [namespace, key].map(encodeURIComponent).join('/')).join()
 }
 
-export function* changedEnvironments(
+export function* listChangedEnvironments(
   ruleset: Pick<Ruleset, 'flags' | 'segment' | 'others'>,
   changes: readonly ResourceChange[],
   permissions: Permissions,

@@ -6,7 +6,7 @@ import { stampToWallMs } from '../../base/register.ts'
 import type { WriteRequest } from '../../catalog/writes/write-options.ts'
 import { isStamp } from '../../crdt/stamp.ts'
 import { extractStamp, stampDigits } from '../../evaluation/model/version-order.ts'
-import { versionIn } from '../server/etag.ts'
+import { parseVersionHeader } from '../server/etag.ts'
 import type { AppDeps } from '../shared-deps.ts'
 import type { App } from '../types.ts'
 
@@ -29,7 +29,7 @@ export function reportClock(scope: App, { catalog, node }: Pick<AppDeps, 'catalo
 
 /** Reads `Flags-Seen` and `Flags-Started`. Throws MALFORMED. */
 export function parseUnseen(request: FastifyRequest): WriteRequest['isUnseen'] {
-  const seen = versionIn(request.headers['flags-seen']?.toString(), 'Flags-Seen')
+  const seen = parseVersionHeader(request.headers['flags-seen']?.toString(), 'Flags-Seen')
   const startedMs = parseTime(request, 'Flags-Started')
   if (seen === undefined && startedMs === undefined) return undefined
   if (seen !== undefined && !isStamp(extractStamp(seen)))

@@ -7,12 +7,12 @@ import type { WriteApproval, WriteRequest } from '../../catalog/writes/write-opt
 import type { WriteWork } from '../../catalog/writes/write-queue.ts'
 import type { FlagDefinition } from '../../evaluation/model/model.ts'
 import { parseOverrideKey } from '../../evaluation/model/override-keys.ts'
-import { actorOf, requireRole } from '../access/guard.ts'
+import { identifyActor, requireRole } from '../access/guard.ts'
 import { addWarning } from '../add-warning.ts'
 import { noteFeature } from '../earlier-members.ts'
 import { checkAdmission, mustUseOtherNode } from '../reject-while-behind.ts'
 import type { WriteQuery } from '../schemas.ts'
-import { versionIn } from '../server/etag.ts'
+import { parseVersionHeader } from '../server/etag.ts'
 import { allowRetry, noteStored } from '../server/safe-retries.ts'
 import type { AppDeps } from '../shared-deps.ts'
 import type { App } from '../types.ts'
@@ -83,7 +83,7 @@ export function queueWrites(app: App, deps: Pick<AppDeps, 'catalog' | 'node' | '
         // While the write was waiting, the node can have degraded, or the key can have lost its rights.
         checkAdmission(request, deps)
         request.checkAccessAgain?.()
-        const approval = approvalOf(request, (request.query as Query).emergency, options.reason)
+        const approval = resolveApproval(request, (request.query as Query).emergency, options.reason)
         const result = await work({ ...options, permissions: request.permissions, approval })
         noteChanges(request, options.slot.changes)
         if (options.slot.changes.some(({ kind, key, after }) => kind === 'segment' && after && parseOverrideKey(key)))
@@ -121,7 +121,7 @@ function describeWrite(reply: FastifyReply, details: BodyDetails): WriteRequest 
     reason,
     hold,
     propose,
-    ifMatch: versionIn(request.headers['if-match'], 'If-Match'),
+    ifMatch: parseVersionHeader(request.headers['if-match'], 'If-Match'),
     ifNoneMatch,
     isUnseen: parseUnseen(request),
     stopId,
@@ -133,16 +133,16 @@ function describeWrite(reply: FastifyReply, details: BodyDetails): WriteRequest 
 export function describeCaller(reply: FastifyReply): Omit<WriteRequest, 'kind'> {
   const { request } = reply
   return {
-    actor: actorOf(request),
+    actor: identifyActor(request),
     permissions: request.permissions,
-    approval: approvalOf(request),
+    approval: resolveApproval(request),
     requestId: request.id,
     onRenamed: (former, key) => addWarning(reply, `${former} was renamed, so the change applies to ${key}`),
   }
 }
 
 /** Returns why the caller can change protected environments without approval. Throws INVALID and FORBIDDEN. */
-function approvalOf(request: FastifyRequest, emergency = false, reason = ''): WriteApproval | undefined {
+function resolveApproval(request: FastifyRequest, emergency = false, reason = ''): WriteApproval | undefined {
   if (!emergency) return request.caller?.reviewed ? { because: 'reviewed' } : undefined
   requireRole(request, 'admin', 'An emergency change')
   if (reason.trim() !== '') return { because: 'emergency' }

@@ -2,7 +2,7 @@ import type { FastifyRequest, onSendHookHandler } from 'fastify'
 import { abbreviateList } from '../../base/text/list-text.ts'
 import type { AckRequest, Replication } from '../../catalog/writes/write-options.ts'
 import { addWarning, warnAfterWrites } from '../add-warning.ts'
-import { countUnreachable, liveNodes } from '../other-nodes.ts'
+import { countUnreachable, listLiveNodes } from '../other-nodes.ts'
 import type { MeshMember, NodeView } from '../ports.ts'
 import type { App } from '../types.ts'
 
@@ -49,7 +49,7 @@ export function warnOfReplication(app: App, node: Pick<NodeView, 'fencedPeers' |
       const { replicated, lacking, ranInOrder } = writes.get(request) ?? {}
       addWarning(reply, timeoutWarning(replicated), lacking && lackingWarning(lacking, node.members()))
       // Lost peers keep writing, and so does a majority that cannot get this write.
-      const isContested = unreachable > 0 || (lacking && 2 * lacking.length > liveNodes(node).length)
+      const isContested = unreachable > 0 || (lacking && 2 * lacking.length > listLiveNodes(node).length)
       if (ranInOrder === false || (ranInOrder && isContested)) addWarning(reply, outOfOrderWarning)
     }
     done(null, payload)

@@ -104,7 +104,7 @@ export class BulkTransport {
    * Returns the claimed sender from the first bytes of a body, null after counting the reason, or undefined if more
    * bytes are needed.
    */
-  senderOf(beginning: Uint8Array): Address | null | undefined {
+  identifySender(beginning: Uint8Array): Address | null | undefined {
     const claim = this.#options.seal.peek(beginning)
     if (claim === null || claim === undefined) return claim
     if (claim.channel === 'bulk' || claim.channel === 'deflated') return claim.from

@@ -2,7 +2,7 @@ import type { Logger } from 'pino'
 import type { Now } from '../../base/clock.ts'
 import { peerWaitMs } from '../../base/limits.ts'
 import { RunningClock } from '../../base/running-clock.ts'
-import { countUnreachable, liveNodes } from '../../http/other-nodes.ts'
+import { countUnreachable, listLiveNodes } from '../../http/other-nodes.ts'
 import type { NodeView } from '../../http/ports.ts'
 import type { Collection, ReplicaEvent } from '../../replica/ports.ts'
 import { readRestoreTime } from '../../replica/restore-marker.ts'
@@ -130,7 +130,7 @@ export class Readiness {
 
   standing(): OwnStanding {
     const node = this.#deps.node()
-    const liveIds = liveNodes(node).map(({ id }) => id)
+    const liveIds = listLiveNodes(node).map(({ id }) => id)
     const fault = this.#findFault()
     const silent = fault === 'cutOff' ? this.#deps.rules.silentPeers(peerWaitMs).length : 0
     // That peer counts as unsynced until this node has all its changes, and must not yield to it in the meantime.
@@ -246,7 +246,7 @@ export class Readiness {
     const silent = this.#deps.rules.silentPeers(peerWaitMs).length
     if (silent === 0) return false
     const node = this.#deps.node()
-    return countUnreachable(node) + silent > liveNodes(node).length + 1 - silent
+    return countUnreachable(node) + silent > listLiveNodes(node).length + 1 - silent
   }
 
   #dataRank(): number {

@@ -2,7 +2,7 @@ import type { Tracer } from '@opentelemetry/api'
 import type { SpanProcessor } from '@opentelemetry/sdk-trace-node'
 import type { Logger } from 'pino'
 import type { TraceFastRequest } from '../../http/fast-path/fast-router.ts'
-import { loggedUrl } from '../../http/server/logged-url.ts'
+import { redactUrl } from '../../http/server/logged-url.ts'
 import type { AppDeps } from '../../http/shared-deps.ts'
 import { withoutPrefix } from '../../http/transport/url-prefix.ts'
 import { detectResource, logDiagnostics, shutDown } from './otel-environment.ts'
@@ -47,7 +47,7 @@ export async function startTracing(env: NodeJS.ProcessEnv, logger: Logger): Prom
   const instrumentation = new FastifyOtelInstrumentation({
     instrumentHooks: false,
     requestHook: (span, { url, routeOptions }) =>
-      span.setAttribute('url.path', loggedUrl({ originalUrl: url, routeOptions })),
+      span.setAttribute('url.path', redactUrl({ originalUrl: url, routeOptions })),
   })
   instrumentation.setTracerProvider(provider)
   return {
@@ -77,7 +77,7 @@ function fastTracing(api: typeof import('@opentelemetry/api'), tracer: Tracer): 
     span.setAttributes({
       'fastify.root': '@fastify/otel',
       'http.request.method': route.method,
-      'url.path': loggedUrl({ originalUrl: withoutPrefix(url), routeOptions: route }),
+      'url.path': redactUrl({ originalUrl: withoutPrefix(url), routeOptions: route }),
       'http.route': route.url,
       'http.response.status_code': response.status,
     })

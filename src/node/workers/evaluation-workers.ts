@@ -110,7 +110,7 @@ export class EvaluationWorkers {
         else if (message.type === 'confirmed') workerApi.confirm(message.texts)
         else if (message.type === 'ready') resumeStreams(message.ids)
         else if (message.type === 'exported') this.#countExported(message.counters)
-        else send(worker, { type: 'holder', key: message.key, holder: workerApi.holderOf(message.key) })
+        else send(worker, { type: 'holder', key: message.key, holder: workerApi.findKeyHolder(message.key) })
       })
       worker.once('error', (error) => {
         if (!this.#closing) logger.error({ err: error }, 'evaluation worker failed')

@@ -9,7 +9,7 @@ import type { Json, Operator } from '../../../src/evaluation/model/model.ts'
 provideAllLibraries()
 beforeEach(resetItemSteps)
 
-test.each<[op: Operator, values: Json[], stepsAnItem: number, caseInsensitive?: boolean]>([
+test.each<[op: Operator, values: Json[], stepsPerItem: number, caseInsensitive?: boolean]>([
   ['eq', ['a'], 1],
   ['eq', ['a'], 1, true],
   ['in', ['a', 'b'], 1],

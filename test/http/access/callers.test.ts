@@ -35,7 +35,7 @@ function callersOf(more: Partial<CallerKey> = {}) {
         return () => undefined
       },
     },
-    rateLimitOf: () => 7,
+    getDefaultRateLimit: () => 7,
     adminRateLimitPerMinute: 0,
   })
   return { callers, lookups, changed: () => changed() }

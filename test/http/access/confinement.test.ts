@@ -2,7 +2,7 @@ import type { FastifyRequest } from 'fastify'
 import { expect, test } from 'vitest'
 import type { Confinement } from '../../../src/base/confinement.ts'
 import { type Access, open, type ScopeSource } from '../../../src/http/access/access.ts'
-import { confine } from '../../../src/http/access/scope.ts'
+import { confineRequest } from '../../../src/http/access/scope.ts'
 
 type Row = readonly [
   reach: ScopeSource,
@@ -49,7 +49,7 @@ test.each((['namespace', 'environment'] as const).flatMap((name) => rows.map((ro
     }
     const access: Access = { ...open, [name]: reach }
     const confinement: Confinement = { [`${name}s`]: allowed }
-    const ask = () => confine(request as unknown as FastifyRequest, access, confinement)
+    const ask = () => confineRequest(request as unknown as FastifyRequest, access, confinement)
     if (outcome?.includes(' ')) expect(ask).toThrow(named(outcome))
     else {
       ask()
@@ -61,6 +61,6 @@ test.each((['namespace', 'environment'] as const).flatMap((name) => rows.map((ro
 test('unrestricted keys pass, and a repeated parameter is rejected', () => {
   const request = { query: { namespace: ['a', 'b'] }, headers: {} } as unknown as FastifyRequest
   const access: Access = { ...open, namespace: 'default', environment: 'whole' }
-  confine(request, access, {})
-  expect(() => confine(request, access, { namespaces: ['a'] })).toThrow('more than once')
+  confineRequest(request, access, {})
+  expect(() => confineRequest(request, access, { namespaces: ['a'] })).toThrow('more than once')
 })

@@ -14,7 +14,13 @@ import {
   writing,
 } from '../../../src/http/access/access.ts'
 import type { Caller, Callers, Credential } from '../../../src/http/access/callers.ts'
-import { actorOf, guard, recall, requireRole, secretOf } from '../../../src/http/access/guard.ts'
+import {
+  findCachedCredential,
+  guardRoutes,
+  identifyActor,
+  readSecret,
+  requireRole,
+} from '../../../src/http/access/guard.ts'
 import { RateWindow } from '../../../src/http/access/rate-limit.ts'
 
 function credentialOf(caller: Partial<Caller>, limit = 0): Credential {
@@ -50,10 +56,13 @@ interface Route {
 async function nodeWith(callers: Callers | undefined, routes: Readonly<Record<string, Route>>) {
   const app = fastify().withTypeProvider<ZodTypeProvider>()
   app.setErrorHandler<FlagsError>((error, _request, reply) => reply.status(400).send(`${error.code}: ${error.message}`))
-  guard(app, callers, noKeys)
+  guardRoutes(app, callers, noKeys)
   for (const [url, config] of Object.entries(routes)) {
     const hook = { onRequest: async (request: { caller: Caller | null }) => void seen.push(request.caller?.id) }
-    app.get(url, { config, ...(!config.hot && hook) }, (request) => ({ ...actorOf(request), query: request.query }))
+    app.get(url, { config, ...(!config.hot && hook) }, (request) => ({
+      ...identifyActor(request),
+      query: request.query,
+    }))
   }
   const seen: unknown[] = []
   const ask = async (url: string, secret?: string, more: InjectOptions = {}) => {
@@ -125,14 +134,14 @@ test('a restricted key can use only its namespaces, and an unrestricted one all'
 
 test('a route without a declared role is rejected at the start, also on an open node', async () => {
   const app = fastify().withTypeProvider<ZodTypeProvider>()
-  guard(app, undefined, noKeys)
+  guardRoutes(app, undefined, noKeys)
   expect(() => app.get('/nobody-knows', () => '')).toThrow('Say who may call GET /nobody-knows')
   expect(() => app.options('/preflight', () => '')).not.toThrow()
 })
 
 test('a route that does not declare what it shows is rejected at the start', () => {
   const app = fastify().withTypeProvider<ZodTypeProvider>()
-  guard(app, undefined, noKeys)
+  guardRoutes(app, undefined, noKeys)
   const { shows: _, ...access } = reading
   expect(() => app.get('/forgetful', { config: { access: access as Access } }, () => '')).toThrow(
     'Declare what GET /forgetful shows',
@@ -165,13 +174,13 @@ test.each([
   [{ authorization: 'Bearer two words' }, undefined],
   [{}, undefined],
 ] as const)('of the headers %j the key is %s', (headers, key) => {
-  expect(secretOf({ headers })).toBe(key)
+  expect(readSecret({ headers })).toBe(key)
 })
 
 test('a remembered key has only the rights of its role', () => {
   const keys: Record<string, Credential> = { evaluator: credentialOf({}), reader: credentialOf({ role: 'read' }) }
   const ask = (secret: string | undefined, role: Role = 'evaluate') =>
-    recall(
+    findCachedCredential(
       callersWith(keys),
       { headers: secret === undefined ? {} : { 'x-api-key': secret } },
       { ...evaluating, role },
@@ -181,6 +190,6 @@ test('a remembered key has only the rights of its role', () => {
   expect([ask('reader', 'read'), ask('evaluator', 'read')]).toEqual([keys.reader, undefined])
   expect([ask(undefined), ask('unknown')]).toEqual([undefined, undefined])
   const page = callersWith({ page: credentialOf({ browser: true }) })
-  expect(recall(page, { headers: { 'x-api-key': 'page' } }, evaluating, 0)).toBeDefined()
-  expect(recall(page, { headers: { 'x-api-key': 'page' } }, readingUnleash, 0)).toBeUndefined()
+  expect(findCachedCredential(page, { headers: { 'x-api-key': 'page' } }, evaluating, 0)).toBeDefined()
+  expect(findCachedCredential(page, { headers: { 'x-api-key': 'page' } }, readingUnleash, 0)).toBeUndefined()
 })

@@ -1,6 +1,6 @@
 import type { FastifyReply } from 'fastify'
 import { expect, test } from 'vitest'
-import { countRequest, isQuiet, RateWindow, RateWindows } from '../../../src/http/access/rate-limit.ts'
+import { countRequest, isWellWithinLimit, RateWindow, RateWindows } from '../../../src/http/access/rate-limit.ts'
 
 const start = Date.parse('2030-01-01T00:00:00Z')
 
@@ -52,7 +52,7 @@ test('a key with a limit of at least a thousand per second gets the headers only
   const quiet = (used: number) => {
     const window = new RateWindow()
     for (let i = 0; i < used; i++) window.use(start)
-    return Object.values(limits).map((limit) => isQuiet({ limit, window }, start))
+    return Object.values(limits).map((limit) => isWellWithinLimit({ limit, window }, start))
   }
   expect(quiet(0)).toEqual([true, false, true])
   expect(quiet(29_999)).toEqual([true, false, true])

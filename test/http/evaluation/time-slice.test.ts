@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { timeSlices } from '../../../src/http/evaluation/time-slice.ts'
+import { createTimeSlicer } from '../../../src/http/evaluation/time-slice.ts'
 import { createTestbed } from '../testbed.ts'
 
 const weights = (on: number) => [
@@ -17,7 +17,7 @@ const [before, between, after] = ['2029-12-31T23:59:59Z', '2030-01-01T12:00:00Z'
 async function sliceOf(flag: object): Promise<(nowMs: number) => string> {
   const { send, catalog } = await createTestbed()
   expect((await send('POST', '/flags', { key: 'a', enabled: true, ...flag })).status).toBe(201)
-  return (nowMs) => timeSlices(catalog.ruleset, 'default', 'default')(nowMs)
+  return (nowMs) => createTimeSlicer(catalog.ruleset, 'default', 'default')(nowMs)
 }
 
 test('without a schedule there is one slice for all time', async () => {
@@ -54,7 +54,7 @@ test('a schedule counts although one write has created a flag with the same key 
     { namespace: 'timed', key: 'a', enabled: true, fallthrough: { rollout: { weights: weights(0), schedule } } },
   ]
   expect((await send('POST', '/import', { flags })).status).toBe(200)
-  const slice = (namespace: string, nowMs: number) => timeSlices(catalog.ruleset, namespace, 'default')(nowMs)
+  const slice = (namespace: string, nowMs: number) => createTimeSlicer(catalog.ruleset, namespace, 'default')(nowMs)
   expect(slice('plain', before)).toBe('')
   expect(slice('timed', before)).not.toBe(slice('timed', between))
 })

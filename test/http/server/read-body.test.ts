@@ -5,7 +5,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises'
 import { fastify } from 'fastify'
 import { expect, onTestFinished, test } from 'vitest'
 import { acceptJson } from '../../../src/http/server/json-body.ts'
-import { wholeBody } from '../../../src/http/server/read-body.ts'
+import { readCompleteBody } from '../../../src/http/server/read-body.ts'
 import { SharedQuota } from '../../../src/http/transport/shared-quota.ts'
 import type { App } from '../../../src/http/types.ts'
 
@@ -97,8 +97,8 @@ test('a body that came in two pieces while its request waited is read whole', as
   client.write('ab')
   const [received] = (await once(server, 'request')) as [IncomingMessage]
   while (received.readableLength < 2) await nextTurn()
-  expect(wholeBody(received)).toBeNull()
+  expect(readCompleteBody(received)).toBeNull()
   client.write('cd')
   while (received.readableLength < 4) await nextTurn()
-  expect(String(wholeBody(received))).toBe('abcd')
+  expect(String(readCompleteBody(received))).toBe('abcd')
 })

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { changesRememberedMax } from '../../../src/base/limits.ts'
 import type { CatalogChange } from '../../../src/catalog/ports.ts'
-import { type RecentChanges, recentChanges } from '../../../src/http/stream/recent-changes.ts'
+import { type RecentChanges, trackRecentChanges } from '../../../src/http/stream/recent-changes.ts'
 
 /** Creates a catalog with only a root and change events. */
 function fakeCatalog() {
@@ -30,7 +30,7 @@ function flagsSince(recent: RecentChanges, root: string, namespace = 'default'):
 
 test('the changes since a root are combined into one, with the last change of each key', () => {
   const catalog = fakeCatalog()
-  const recent = recentChanges(catalog)
+  const recent = trackRecentChanges(catalog)
   catalog.change('r1', 'a', 'v1')
   catalog.change('r2', 'b', 'v2')
   catalog.change('r3', 'a', null)
@@ -45,7 +45,7 @@ test('the changes since a root are combined into one, with the last change of ea
 
 test('the root in force is known though no change led to it', () => {
   const catalog = fakeCatalog()
-  const recent = recentChanges(catalog)
+  const recent = trackRecentChanges(catalog)
   catalog.change('r1', 'a', 'v1')
   expect([recent.knows('r0'), recent.knows('r1'), recent.knows('r2')]).toEqual([true, true, false])
   catalog.root = () => 'r2'
@@ -55,7 +55,7 @@ test('the root in force is known though no change led to it', () => {
 
 test('memory is bounded: a minimum number of changes is kept, and the oldest are dropped', () => {
   const catalog = fakeCatalog()
-  const recent = recentChanges(catalog)
+  const recent = trackRecentChanges(catalog)
   const count = 5 * changesRememberedMax
   for (let i = 1; i <= count; i++) catalog.change(`r${i}`, `k${i}`, 'v')
   expect(recent.knows(`r${count - changesRememberedMax}`)).toBe(true)

@@ -10,7 +10,7 @@ test('one who takes all he can leaves half to the next, and the next a quarter',
     return taken
   }
   expect([takeAll('a'), takeAll('b'), takeAll('c')]).toEqual([50, 25, 12])
-  expect(budget.shareOf('a')).toEqual({ held: 50, most: 31 })
+  expect(budget.getShare('a')).toEqual({ held: 50, most: 31 })
   budget.give('a', 50)
   expect(budget.used).toBe(37)
   expect(budget.refused).toBe(3)
@@ -35,7 +35,7 @@ test('whatever is taken and given back, no more than all is taken, each has what
         const used = [...held.values()].reduce((a, b) => a + b, 0)
         expect(budget.used).toBe(used)
         expect(budget.used).toBeLessThanOrEqual(100)
-        expect(budget.shareOf(holder).held).toBe(held.get(holder))
+        expect(budget.getShare(holder).held).toBe(held.get(holder))
       }
     }),
   )

@@ -68,7 +68,7 @@ async function respond({ main, worker, relayed, url }: Awaited<ReturnType<typeof
   const silences: number[] = []
   passed.socket?.prependListener('timeout', () => silences.push(passed.writableLength))
   const [, response] = (await once(main, 'request')) as [unknown, ServerResponse]
-  const sent = type === events ? relayed.sinkOf(response) : response
+  const sent = type === events ? relayed.openSink(response) : response
   response.writeHead(200, { 'content-type': type }).flushHeaders()
   const [received] = (await once(request, 'response')) as [IncomingMessage]
   return { sent, passed, received, silences }

@@ -24,13 +24,13 @@ import { searchSteps } from './steps.ts'
  * matches if one of its items does.
  */
 
-/** Tests the items of a list. Returns false for other values. `stepsAnItem` is the cost per item. */
-function anyItem(actual: unknown, holds: (item: unknown) => boolean, stepsAnItem: number): boolean {
+/** Tests the items of a list. Returns false for other values. `stepsPerItem` is the cost per item. */
+function anyItem(actual: unknown, holds: (item: unknown) => boolean, stepsPerItem: number): boolean {
   if (!Array.isArray(actual)) {
     const sent = toWireValue(actual)
     return sent !== actual && holds(sent)
   }
-  spendItemSteps(actual.length * stepsAnItem)
+  spendItemSteps(actual.length * stepsPerItem)
   for (const item of actual) if (holds(toWireValue(item))) return true
   return false
 }

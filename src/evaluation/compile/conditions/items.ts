@@ -18,15 +18,15 @@ function toItemContext(item: unknown): EvaluationContext {
   return isObject(item) ? item : { item }
 }
 
-/** Tests whether some item matches, or every item of a non-empty list. `stepsAnItem` is the cost per item. */
+/** Tests whether some item matches, or every item of a non-empty list. `stepsPerItem` is the cost per item. */
 export function testItems(
   kind: 'some' | 'every',
   test: Test,
-  stepsAnItem: number,
+  stepsPerItem: number,
 ): (items: readonly unknown[], nowMs: number) => boolean {
   const enough = kind === 'some'
   return (items, nowMs) => {
-    spendItemSteps(items.length * stepsAnItem)
+    spendItemSteps(items.length * stepsPerItem)
     for (const item of items) if (test(toItemContext(item), nowMs, undefined) === enough) return enough
     return !enough && items.length > 0
   }

@@ -2,7 +2,7 @@ import type { FastifyReply, FastifyRequest } from 'fastify'
 import { FlagsError } from '../../../base/errors.ts'
 import { nodeTime } from '../../../base/node-time.ts'
 import { open, watchingNode } from '../../access/access.ts'
-import { secretOf } from '../../access/guard.ts'
+import { readSecret } from '../../access/guard.ts'
 import type { RouteServices } from '../../services.ts'
 import type { App } from '../../types.ts'
 
@@ -27,7 +27,7 @@ export function loginRoute(app: App, { callers }: Pick<RouteServices, 'callers'>
       if (caller.session) throw new FlagsError('INVALID', 'To renew a sign-in session, use POST /sign-in/renew.')
       const nowMs = nodeTime.wallMs()
       // A token cannot extend itself.
-      const untilMs = logins.read(secretOf(request) ?? '', nowMs)?.untilMs ?? nowMs + daySeconds * 1_000
+      const untilMs = logins.read(readSecret(request) ?? '', nowMs)?.untilMs ?? nowMs + daySeconds * 1_000
       return withCookie(request, reply, logins.issueToken({ keyId: caller.id, untilMs }), daySeconds)
     },
   })

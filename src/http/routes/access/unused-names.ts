@@ -3,7 +3,7 @@ import type { Catalog } from '../../../catalog/ports.ts'
 import { defaultEnvironment } from '../../../evaluation/model/effective-settings.ts'
 
 /** Returns the namespaces without flags and the environments that no flag has, which are probably misspelled. */
-export function unusedNames(ruleset: Catalog['ruleset'], { namespaces, environments = [] }: Confinement) {
+export function findUnusedNames(ruleset: Catalog['ruleset'], { namespaces, environments = [] }: Confinement) {
   const known = ruleset.namespaces()
   // `default` can have created environments before its first flag.
   const used = new Set(

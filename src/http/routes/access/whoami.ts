@@ -1,7 +1,7 @@
 import { uniteNames } from '../../../base/confinement.ts'
 import { identifying } from '../../access/access.ts'
 import type { Caller } from '../../access/authenticator.ts'
-import { impliedName } from '../../access/scope.ts'
+import { findImpliedName } from '../../access/scope.ts'
 import { hasRole } from '../../access/select-grants.ts'
 import type { RouteServices } from '../../services.ts'
 import type { App } from '../../types.ts'
@@ -24,7 +24,7 @@ export function whoAmIRoute(app: App, { catalog, keyed }: Pick<RouteServices, 'c
       // Clients conclude from this where a write can take effect.
       const writable = all.filter((grant) => grant.role === role || hasRole(grant, 'write'))
       const environments = uniteNames(writable.map((grant) => grant.environments))
-      const impliedNamespace = impliedName(caller.namespaces)
+      const impliedNamespace = findImpliedName(caller.namespaces)
       return {
         keyed,
         id,

@@ -7,7 +7,7 @@ import { administeringAll, overviewing, readingAll } from '../../access/access.t
 import { instant, key, trueOrFalse } from '../../schemas.ts'
 import type { RouteServices } from '../../services.ts'
 import type { App } from '../../types.ts'
-import { readWholeEntry, summaryOf } from '../../views/log-entry-view.ts'
+import { readWholeEntry, summarizeEntry } from '../../views/log-entry-view.ts'
 import { type Period, withScheduledWithin } from '../../views/scheduled-history.ts'
 
 const auditQuery = z.strictObject({
@@ -70,7 +70,7 @@ export function auditRoutes(app: App, { catalog, reads }: Pick<RouteServices, 'c
           : // The changes of other actors are missing, so it is unknown how long a schedule applied.
             query.actor !== undefined
             ? entries
-            : await withScheduledWithin(catalog, entries, periodOf(request.query, nextCursor), isAsked)
+            : await withScheduledWithin(catalog, entries, findPagePeriod(request.query, nextCursor), isAsked)
         const seen = shown.filter((entry) =>
           permissions.seesEntry(entry, () => entry.after ?? log.definitionBefore(entry)),
         )
@@ -113,7 +113,7 @@ export function auditRoutes(app: App, { catalog, reads }: Pick<RouteServices, 'c
         request,
       )
       const shown = broken.slice(0, pageEntriesMax).map((entry) => {
-        return { ...summaryOf(entry), namespace: entry.namespace, kind: entry.kind, key: entry.key }
+        return { ...summarizeEntry(entry), namespace: entry.namespace, kind: entry.kind, key: entry.key }
       })
       const intact = broken.length + unreadable.length + refused.length === 0
       return {
@@ -131,7 +131,7 @@ export function auditRoutes(app: App, { catalog, reads }: Pick<RouteServices, 'c
 }
 
 /** Returns the period that a page covers. Periods leave no gaps, so every scheduled change appears on some page. */
-function periodOf(
+function findPagePeriod(
   { from = 0, to = nodeTime.wallMs(), cursor }: z.infer<typeof auditQuery>,
   nextCursor?: string,
 ): Period {

@@ -12,7 +12,7 @@ interface Place {
  * Adds a `Flags-Warning` if a protection or freeze covers less than its name suggests: no flags because of a typo, or
  * not the same environment in other namespaces. `all` lists the active ones. `init` prevents both mistakes.
  */
-export function warnOfOthers(
+export function warnOfNarrowScope(
   reply: FastifyReply,
   ruleset: Catalog['ruleset'],
   { namespace, environment }: Place,

@@ -17,7 +17,7 @@ import { reading } from '../../access/access.ts'
 import { addWarning } from '../../add-warning.ts'
 import { earlierMembersWarning } from '../../earlier-members.ts'
 import { missing } from '../../openapi/operation.ts'
-import { otherNodes } from '../../other-nodes.ts'
+import { listOtherNodes } from '../../other-nodes.ts'
 import type { MeshMember } from '../../ports.ts'
 import { environment, keyParams, namespace } from '../../schemas.ts'
 import type { RouteServices } from '../../services.ts'
@@ -94,7 +94,7 @@ export function receiptRoute(
         asked ?? catalog.flags.get(namespace, key)?.version ?? catalog.flags.history(namespace, key, 1)[0]?.version
       if (version === undefined) throw flagNotFound(key)
       const question = { key, namespace, version, ...selectEnvironment(environment, permissions.environments) }
-      const others = otherNodes(node)
+      const others = listOtherNodes(node)
       const memberIds = [node.id, ...others.map(({ id }) => id)]
       const uncounted = findUncounted(memberIds)
       // First, so that the counts of the nodes include every client that has returned.
@@ -110,9 +110,9 @@ export function receiptRoute(
         key,
         namespace,
         version,
-        ...summaryOf(all, [...stopped, ...findReplaced(all, memberIds)], permissions),
+        ...summarizeReceipts(all, [...stopped, ...findReplaced(all, memberIds)], permissions),
         ...(sinceRestoreMs < returnStepMs && { reconnectingForMs: Math.ceil(returnStepMs - sinceRestoreMs) }),
-        switch: switchOf(catalog, question, all, permissions.authors),
+        switch: describeSwitch(catalog, question, all, permissions.authors),
       }
     },
   })
@@ -140,7 +140,7 @@ function selectEnvironment(
 }
 
 /** Returns the switch at the nodes that have the version, and what has changed it or will change it. */
-function switchOf(
+function describeSwitch(
   { flags, log }: Catalog,
   { key, namespace, version, environment = defaultEnvironment }: ReceiptQuestion,
   all: readonly Asked[],
@@ -173,7 +173,7 @@ function switchOf(
   }
 }
 
-function summaryOf(
+function summarizeReceipts(
   all: readonly Asked[],
   stopped: NonNullable<Receipt['waitingFor']['formerClients']>,
   permissions: Permissions,
@@ -219,7 +219,7 @@ function summaryOf(
     }),
     waitingFor: {
       nodes: all.flatMap(([{ name, url, state }, response]) =>
-        response?.hasVersion ? [] : [{ name, url, reason: response ? 'earlier version' : silenceOf(state) }],
+        response?.hasVersion ? [] : [{ name, url, reason: response ? 'earlier version' : explainSilence(state) }],
       ),
       clients: nameClients((one) => one.missing),
       ...(formerClients.length > 0 && { formerClients }),
@@ -227,6 +227,6 @@ function summaryOf(
   }
 }
 
-function silenceOf(state: MeshMember['state']): 'unreachable' | 'no answer' {
+function explainSilence(state: MeshMember['state']): 'unreachable' | 'no answer' {
   return state === 'dead' ? 'unreachable' : 'no answer'
 }

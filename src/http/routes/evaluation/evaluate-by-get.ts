@@ -3,7 +3,7 @@ import type { Evaluation, Json } from '../../../evaluation/model/model.ts'
 import { findIllFormed } from '../../../evaluation/model/values/well-formed.ts'
 import { parseDigits } from '../../../evaluation/model/values/whole-numbers.ts'
 import { evaluating } from '../../access/access.ts'
-import { rulesetFor } from '../../access/ruleset-for.ts'
+import { restrictRuleset } from '../../access/ruleset-for.ts'
 import { joinWarnings } from '../../add-warning.ts'
 import type {
   ClientDeps,
@@ -20,12 +20,12 @@ import {
 } from '../../evaluation/client-route.ts'
 import { contextFromQuery } from '../../evaluation/context.ts'
 import { reportMissingFlag } from '../../evaluation/native-evaluation.ts'
-import { preparedTexts } from '../../evaluation/prepared-texts.ts'
+import { memoizeTexts } from '../../evaluation/prepared-texts.ts'
 import { environmentWarning } from '../../evaluation/warnings.ts'
 import { missing } from '../../openapi/operation.ts'
 import type { Query } from '../../query.ts'
-import { single } from '../../query.ts'
-import { contextQuery, keyWithSlash } from '../../schemas.ts'
+import { readSingleParameter } from '../../query.ts'
+import { contextQuery, readKeyWithSlash } from '../../schemas.ts'
 import type { App } from '../../types.ts'
 
 const evaluateSuffix = '/evaluate'
@@ -55,7 +55,7 @@ export function evaluateUnencodedRoute(app: App, services: ClientServices): void
     url: '/flags/*',
     config: { access: evaluating, undocumented: 'the same as the route for encoded keys', partial: true },
     handler(request, reply) {
-      const path = keyWithSlash(request.params['*'])
+      const path = readKeyWithSlash(request.params['*'])
       if (!path.endsWith(evaluateSuffix)) return void reply.callNotFound()
       const params = { key: path.slice(0, -evaluateSuffix.length) }
       return replyToClient(reply, evaluateByGetRoute, { ...toClientRequest(request), params }, services)
@@ -68,11 +68,11 @@ function evaluateByGet(request: ClientRequest<Query>, deps: ClientDeps): ClientR
   const { scope, caller, query } = request
   const { key = '' } = request.params
   const { context, warning } = contextFromQuery(query)
-  const flag = rulesetFor(catalog.ruleset, caller).find(scope.namespace, scope.environment, key)
+  const flag = restrictRuleset(catalog.ruleset, caller).find(scope.namespace, scope.environment, key)
   const asked = toEvaluationRequest(request, context)
   const subject = { userId: context.targetingKey, nowMs: asked.nowMs }
   if (!flag) {
-    const fallback = single(query, 'default')
+    const fallback = readSingleParameter(query, 'default')
     const json = fallback === undefined ? undefined : defaultResponseJson(key, fallback, subject)
     return reportMissingFlag(deps, { ...scope, key }, json, warning)
   }
@@ -123,7 +123,7 @@ function userWarning({ subjectMissing }: Evaluation): string | undefined {
 }
 
 /** Returns `{"flag_id":…,"enabled":…,"variation":…,"value":…` without the closing brace. */
-const head = preparedTexts((flag, { value, variation }) => {
+const head = memoizeTexts((flag, { value, variation }) => {
   const shown = { flag_id: flag.key, enabled: Boolean(value), variation: variation ?? null, value: value ?? null }
   return JSON.stringify(shown).slice(0, -1)
 })

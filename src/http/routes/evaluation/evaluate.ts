@@ -9,7 +9,7 @@ import { subjectWarning } from '../../../evaluation/model/intended-names.ts'
 import type { EvaluationContext } from '../../../evaluation/model/model.ts'
 import { evaluating } from '../../access/access.ts'
 import { getPermissions, requireRole } from '../../access/guard.ts'
-import { rulesetFor } from '../../access/ruleset-for.ts'
+import { restrictRuleset } from '../../access/ruleset-for.ts'
 import { joinWarnings } from '../../add-warning.ts'
 import type {
   ClientDeps,
@@ -17,22 +17,22 @@ import type {
   ClientResponse,
   ClientRoute,
   ClientServices,
-  Later,
+  Continuation,
 } from '../../evaluation/client-route.ts'
 import { evaluationHeaders, sendToClient, toClientRequest, toEvaluationRequest } from '../../evaluation/client-route.ts'
 import {
   defaultResponse,
   evaluateBody,
+  evaluateNative,
   missingFlagProblem,
   type NativeRequest,
   type NativeResponse,
-  nativeRequest,
-  nativeResponse,
   nativeResult,
-  nativeText,
+  parseNativeRequest,
   readContext,
   readFlagKey,
   reportMissingFlag,
+  serializeNativeResponse,
 } from '../../evaluation/native-evaluation.ts'
 import { ResultList } from '../../evaluation/result-list.ts'
 import { pastWarning, scopeWarning } from '../../evaluation/warnings.ts'
@@ -40,7 +40,7 @@ import { WorkBudget } from '../../evaluation/work-budget.ts'
 import * as examples from '../../openapi/examples.ts'
 import { missing } from '../../openapi/operation.ts'
 import { explainFlag, instant, scopeFields } from '../../schemas.ts'
-import { type Problem, problemOf, toFlagsError } from '../../server/problem.ts'
+import { buildProblem, type Problem, toFlagsError } from '../../server/problem.ts'
 import type { App } from '../../types.ts'
 
 const evaluateQuery = z.strictObject({
@@ -77,10 +77,10 @@ export const evaluateRoute: ClientRoute<EvaluateQuery> = {
   handle: evaluateByPost,
 }
 
-function evaluateByPost(request: EvaluateRequest, deps: ClientDeps): ClientResponse | Later {
+function evaluateByPost(request: EvaluateRequest, deps: ClientDeps): ClientResponse | Continuation {
   const { catalog, meter } = deps
   const { scope, query } = request
-  const body = nativeRequest(request.body)
+  const body = parseNativeRequest(request.body)
   const context = readContext(body)
   if (query.explain || query.at !== undefined) return investigate(request, body, context)
   const flag = findFlag(request, deps, body)
@@ -94,7 +94,7 @@ function evaluateByPost(request: EvaluateRequest, deps: ClientDeps): ClientRespo
   const isPlain = body.as === undefined && (evaluation.value ?? undefined) !== undefined
   const result = isPlain ? evaluation : nativeResult(flag, evaluation, body)
   meter.count(flag, result, asked)
-  const json = isPlain ? nativeText(flag, evaluation) : JSON.stringify(result)
+  const json = isPlain ? serializeNativeResponse(flag, evaluation) : JSON.stringify(result)
   return { status: 200, json, headers: evaluationHeaders(catalog.root(), warnings) }
 }
 
@@ -102,7 +102,7 @@ function evaluateByPost(request: EvaluateRequest, deps: ClientDeps): ClientRespo
  * Explains an evaluation, or evaluates at an earlier time. Both are for a person or an agent. Counted, they would keep
  * a flag in use, and add a user to experiments.
  */
-function investigate(request: EvaluateRequest, body: NativeRequest, context: EvaluationContext): Later {
+function investigate(request: EvaluateRequest, body: NativeRequest, context: EvaluationContext): Continuation {
   requireRole(request, 'read', explaining)
   const { explain, at } = request.query
   return async (_work, services) => {
@@ -110,7 +110,7 @@ function investigate(request: EvaluateRequest, body: NativeRequest, context: Eva
     const warnings = joinWarnings(subjectWarning(context), queryWarnings(request, services))
     const headers = evaluationHeaders(services.catalog.root(), warnings)
     if (!flag && body.default === undefined) return missingFlagProblem(readFlagKey(body), headers)
-    const response = nativeResponse(flag, body, context, { explain, nowMs: at ?? nodeTime.wallMs() })
+    const response = evaluateNative(flag, body, context, { explain, nowMs: at ?? nodeTime.wallMs() })
     const comparison = flag && at === undefined ? compareEnvironments(request, services, body, response) : undefined
     return { json: JSON.stringify({ ...response, ...comparison }), headers }
   }
@@ -129,7 +129,7 @@ function compareEnvironments(
   )
   const differsIn = others.flatMap((environment) => {
     const flag = ruleset.find(scope.namespace, environment, readFlagKey(body))
-    const result = nativeResponse(flag, body, readContext(body), { explain: false, nowMs: nodeTime.wallMs() })
+    const result = evaluateNative(flag, body, readContext(body), { explain: false, nowMs: nodeTime.wallMs() })
     return result.variation === variation ? [] : { environment, value: result.value, variation: result.variation }
   })
   return { environment: scope.environment, differsIn }
@@ -174,7 +174,7 @@ function* readItems(request: EvaluateRequest, deps: ClientDeps, bodies: readonly
   const items: Item[] = []
   for (const body of bodies) {
     try {
-      const item = nativeRequest(body)
+      const item = parseNativeRequest(body)
       findFlag(request, deps, item)
       items.push(item)
     } catch (error) {
@@ -198,12 +198,12 @@ function* evaluateItems(
   const flags = items.map((item) => (item instanceof FlagsError ? undefined : findFlag(request, deps, item)))
 
   function evaluate(item: Item, flag: CompiledFlag | undefined): NativeResponse | Problem {
-    if (item instanceof FlagsError) return problemOf(item)
+    if (item instanceof FlagsError) return buildProblem(item)
     try {
       work.spendSteps(flag?.steps ?? 0)
       if (!flag && !explain) deps.meter.countMissing({ ...request.scope, key: readFlagKey(item) })
       const context = readContext(item)
-      const response = nativeResponse(flag, item, context, { explain, nowMs: asked.nowMs })
+      const response = evaluateNative(flag, item, context, { explain, nowMs: asked.nowMs })
       if (flag && !explain) deps.meter.count(flag, response, { ...asked, context })
       return response
     } catch (error) {
@@ -212,7 +212,7 @@ function* evaluateItems(
   }
 
   for (const [index, item] of items.entries()) {
-    results.add(textOf(evaluate(item, flags[index]), work))
+    results.add(serializeResponse(evaluate(item, flags[index]), work))
     yield
   }
 }
@@ -231,12 +231,12 @@ async function evaluatePastItems(
     if (item instanceof FlagsError) throw item
     const flag = await findPastFlag(request, services, item, nowMs)
     work.spendSteps(flag?.steps ?? 0)
-    return nativeResponse(flag, item, readContext(item), { explain, nowMs })
+    return evaluateNative(flag, item, readContext(item), { explain, nowMs })
   }
 
   for (const item of items) {
     work.checkConnection()
-    results.add(textOf(await evaluate(item).catch(toProblem), work))
+    results.add(serializeResponse(await evaluate(item).catch(toProblem), work))
   }
 }
 
@@ -245,7 +245,7 @@ function findFlag(
   { catalog }: ClientDeps,
   body: NativeRequest,
 ): CompiledFlag | undefined {
-  return rulesetFor(catalog.ruleset, caller).find(scope.namespace, scope.environment, readFlagKey(body))
+  return restrictRuleset(catalog.ruleset, caller).find(scope.namespace, scope.environment, readFlagKey(body))
 }
 
 async function findPastFlag(
@@ -264,11 +264,11 @@ function queryWarnings({ scope, query }: EvaluateRequest, { catalog, meter }: Cl
 }
 
 function toProblem(error: unknown): Problem {
-  return problemOf(toFlagsError(error))
+  return buildProblem(toFlagsError(error))
 }
 
 /** Returns the JSON of a response. Answers and problems count towards the size of the response. */
-function textOf(response: NativeResponse | Problem, work: WorkBudget): string {
+function serializeResponse(response: NativeResponse | Problem, work: WorkBudget): string {
   const text = JSON.stringify(response)
   try {
     work.spendBytes(text.length)

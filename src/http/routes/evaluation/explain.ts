@@ -1,14 +1,14 @@
 import { flagNotFound } from '../../../base/errors.ts'
 import { nodeTime } from '../../../base/node-time.ts'
 import { explaining } from '../../access/access.ts'
-import { scopeOf } from '../../access/scope.ts'
+import { resolveScope } from '../../access/scope.ts'
 import { addWarning } from '../../add-warning.ts'
 import { contextFromQuery } from '../../evaluation/context.ts'
 import { evaluateToResponse, withDefault } from '../../evaluation/native-evaluation.ts'
 import { pastWarning, warnOfEnvironment } from '../../evaluation/warnings.ts'
 import type { Query } from '../../query.ts'
 import { contextQuery, instant } from '../../schemas.ts'
-import { parsed } from '../../server/zod-validator.ts'
+import { parseOrThrow } from '../../server/zod-validator.ts'
 import type { RouteServices } from '../../services.ts'
 import type { App } from '../../types.ts'
 
@@ -42,10 +42,10 @@ export function explainRoute(
     async handler(request, reply) {
       const { key } = request.params
       const { at, ...query } = request.query
-      const scope = scopeOf(query)
+      const scope = resolveScope(query)
       const { namespace, environment } = scope
       const { context, warning } = contextFromQuery(query)
-      const atMs = at === undefined ? undefined : parsed(instant, at, 'query.at')
+      const atMs = at === undefined ? undefined : parseOrThrow(instant, at, 'query.at')
       const rules =
         atMs === undefined
           ? ruleset

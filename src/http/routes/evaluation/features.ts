@@ -1,10 +1,10 @@
 import { z } from 'zod'
 import type { EvaluationContext } from '../../../evaluation/model/model.ts'
 import { evaluating } from '../../access/access.ts'
-import { rulesetFor } from '../../access/ruleset-for.ts'
+import { restrictRuleset } from '../../access/ruleset-for.ts'
 import { evaluateFlags, whenCompiled } from '../../evaluation/all-flags.ts'
 import type { BulkFormat } from '../../evaluation/bulk-evaluation.ts'
-import { bulkEvaluation } from '../../evaluation/bulk-evaluation.ts'
+import { createBulkEvaluation } from '../../evaluation/bulk-evaluation.ts'
 import type { ClientRoute } from '../../evaluation/client-route.ts'
 import { evaluationHeaders, toEvaluationRequest } from '../../evaluation/client-route.ts'
 import { scopeWarning } from '../../evaluation/warnings.ts'
@@ -47,7 +47,12 @@ export const featuresRoute: ClientRoute<z.infer<typeof featuresQuery>> = {
     const context: EvaluationContext = user === undefined ? attributes : { ...attributes, targetingKey: user }
     return whenCompiled(catalog.ruleset, scope, () => {
       const root = catalog.root()
-      const flags = bulkEvaluation(rulesetFor(catalog.ruleset, caller), scope, { keys, prefix, tag, type: 'boolean' })
+      const flags = createBulkEvaluation(restrictRuleset(catalog.ruleset, caller), scope, {
+        keys,
+        prefix,
+        tag,
+        type: 'boolean',
+      })
       const asked = { ...toEvaluationRequest(request, context), isBulk: true }
       return evaluateFlags(flags, { request: asked, format, envelope: ['{"features":[', ']}'], meter }, (json) => ({
         json,

@@ -1,24 +1,30 @@
 import type { z } from 'zod'
 import type { EvaluationContext } from '../../../evaluation/model/model.ts'
 import { evaluatingOfrep } from '../../access/access.ts'
-import { rulesetFor } from '../../access/ruleset-for.ts'
+import { restrictRuleset } from '../../access/ruleset-for.ts'
 import { joinWarnings } from '../../add-warning.ts'
 import type { Bulk } from '../../evaluation/all-flags.ts'
 import { evaluateFlags, notePoll, openBulk, whenCompiled } from '../../evaluation/all-flags.ts'
 import type { Audience } from '../../evaluation/audience.ts'
-import { bulkEvaluation } from '../../evaluation/bulk-evaluation.ts'
-import type { ClientDeps, ClientRequest, ClientResponse, ClientRoute, Later } from '../../evaluation/client-route.ts'
+import { createBulkEvaluation } from '../../evaluation/bulk-evaluation.ts'
+import type {
+  ClientDeps,
+  ClientRequest,
+  ClientResponse,
+  ClientRoute,
+  Continuation,
+} from '../../evaluation/client-route.ts'
 import { evaluationHeaders } from '../../evaluation/client-route.ts'
 import { compressForApps } from '../../evaluation/compress-for-apps.ts'
 import type { Envelope } from '../../evaluation/item-texts.ts'
-import { ofrepContext, ofrepWarnings, staleReason } from '../../evaluation/ofrep-content.ts'
+import { ofrepWarnings, readOfrepContext, staleReason } from '../../evaluation/ofrep-content.ts'
 import { isKotlin, ofrepFormat } from '../../evaluation/ofrep-format.ts'
 import { selectionWarning } from '../../evaluation/warnings.ts'
 import { keepsPosition } from '../../follow/position.ts'
 import { pollResults } from '../../follow/results.ts'
 import { matchesIfNoneMatch } from '../../server/etag.ts'
-import { questionIn } from '../../stream/frames.ts'
-import { selectionFields, selectionOf } from '../../views/selection.ts'
+import { splitEventEtag } from '../../stream/frames.ts'
+import { readSelection, selectionFields } from '../../views/selection.ts'
 import { ofrepOperation, ofrepQuery } from './ofrep.ts'
 
 const bulkQuery = ofrepQuery.extend(selectionFields)
@@ -52,12 +58,12 @@ export const ofrepAllFlagsRoutes: readonly ClientRoute<BulkQuery>[] = [
   },
 ]
 
-function evaluateAllFlags(request: ClientRequest<BulkQuery>, deps: ClientDeps): ClientResponse | Later {
+function evaluateAllFlags(request: ClientRequest<BulkQuery>, deps: ClientDeps): ClientResponse | Continuation {
   if (keepsPosition(request.headers)) return pollResults(request)
   const { catalog } = deps
-  const context = ofrepContext(request.body)
+  const context = readOfrepContext(request.body)
   const { flagConfigEtag } = request.query
-  const [root, question] = flagConfigEtag ? eventIn(flagConfigEtag) : ['']
+  const [root, question] = flagConfigEtag ? parseConfigEtag(flagConfigEtag) : ['']
   const respond = () =>
     whenCompiled(catalog.ruleset, request.scope, () => evaluateNow(request, deps, context, question))
   if (root === '' || root === catalog.root()) return respond()
@@ -71,13 +77,13 @@ function evaluateNow(
   deps: ClientDeps,
   context: EvaluationContext,
   question: string | undefined,
-): ClientResponse | Later {
+): ClientResponse | Continuation {
   const { catalog, clients, meter, node } = deps
   const { scope, caller, query } = request
   const startedMs = performance.now()
-  const ruleset = rulesetFor(catalog.ruleset, caller)
-  const selection = selectionOf(query)
-  const selected = selection && bulkEvaluation(ruleset, scope, selection)
+  const ruleset = restrictRuleset(catalog.ruleset, caller)
+  const selection = readSelection(query)
+  const selected = selection && createBulkEvaluation(ruleset, scope, selection)
   const token = deps.streamToken(caller)
   const { bulk, etag } = openBulk(request, catalog, { context, stale: node.isStale(), selection, token })
   const isUnchanged = matchesIfNoneMatch(request, etag)
@@ -99,14 +105,14 @@ function evaluateNow(
   }
 
   if (isUnchanged) return respond(null)
-  const flags = selected ?? bulkEvaluation(ruleset, scope)
-  const envelope = envelopeOf(bulk, flags.recordsExposure)
+  const flags = selected ?? createBulkEvaluation(ruleset, scope)
+  const envelope = buildEnvelope(bulk, flags.recordsExposure)
   return evaluateFlags(flags, { request: bulk, format: ofrepFormat(bulk), envelope, meter }, respond)
 }
 
 /** Parses the root hash and confirmation request in `flagConfigEtag`. Clients send it verbatim or as an ETag. */
-function eventIn(flagConfigEtag: string): ReturnType<typeof questionIn> {
-  return questionIn(flagConfigEtag.replace(/^(?:W\/)?"(.*)"$/, '$1'))
+function parseConfigEtag(flagConfigEtag: string): ReturnType<typeof splitEventEtag> {
+  return splitEventEtag(flagConfigEtag.replace(/^(?:W\/)?"(.*)"$/, '$1'))
 }
 
 /**
@@ -119,7 +125,7 @@ const hiddenTabSeconds = 10
 const envelopes = new WeakMap<Audience, readonly [Envelope, Envelope]>()
 
 /** Returns the rest of the response. */
-function envelopeOf(bulk: Bulk, recordsExposure: boolean): Envelope {
+function buildEnvelope(bulk: Bulk, recordsExposure: boolean): Envelope {
   if (isKotlin(bulk)) return ['{"flags":[', ']}']
   return envelopes.getOrInsertComputed(bulk.audience, createEnvelopes)[recordsExposure ? 1 : 0]
 }

@@ -16,7 +16,7 @@ import { overviewing } from '../../access/access.ts'
 import { instant, key } from '../../schemas.ts'
 import type { RouteServices } from '../../services.ts'
 import type { App } from '../../types.ts'
-import { summaryOf } from '../../views/log-entry-view.ts'
+import { summarizeEntry } from '../../views/log-entry-view.ts'
 
 const someNamespace = key.optional().describe('Default: all namespaces')
 
@@ -154,7 +154,7 @@ function latest([newest, ...older]: readonly [LogEntry, ...LogEntry[]]): object 
     kind,
     key,
     changes: older.length + 1,
-    latest: summaryOf(newest),
+    latest: summarizeEntry(newest),
   }
 }
 

@@ -20,15 +20,15 @@ export function warnOfExport(reply: FastifyReply, { namespace, at, newer, node, 
   const { namespaces, environments } = reply.request.permissions
   const differsByNamespace = reply.request.caller?.scopes !== undefined
   const own = [
-    ...(namespaces && namespace === undefined ? [`the namespaces ${listOf(namespaces)}`] : []),
-    ...(environments ? [`the environments${differsByNamespace ? '' : ` ${listOf(environments)}`}`] : []),
+    ...(namespaces && namespace === undefined ? [`the namespaces ${formatNames(namespaces)}`] : []),
+    ...(environments ? [`the environments${differsByNamespace ? '' : ` ${formatNames(environments)}`}`] : []),
   ]
   const isLate = node.isolated()
   const unreachable = isLate ? 0 : countUnreachable(node)
   const { ruleset } = catalog
   const isMisspelled = namespace !== undefined && !ruleset.isUsed(namespace) && ruleset.namespaces().length > 0
   const warnings = [
-    ...(isMisspelled ? [`no flag is in the namespace ${listOf([namespace])}, so check the spelling`] : []),
+    ...(isMisspelled ? [`no flag is in the namespace ${formatNames([namespace])}, so check the spelling`] : []),
     ...(isLate ? ['the export may be missing changes, because this node has lost its peers'] : []),
     ...(unreachable > 0
       ? [`the export may be missing changes, because this node has lost ${unreachable} of its peers`]
@@ -42,13 +42,13 @@ export function warnOfExport(reply: FastifyReply, { namespace, at, newer, node, 
       ? ['the time is in the future, so the export has the current flags']
       : []),
     ...(newer.length > 0
-      ? [`mode=replace keeps the flags of ${listOf(newer)}, because there were no flags there at that time`]
+      ? [`mode=replace keeps the flags of ${formatNames(newer)}, because there were no flags there at that time`]
       : []),
   ]
   addWarning(reply, ...warnings)
 }
 
 /** Header values are ASCII. */
-function listOf(names: readonly string[]): string {
+function formatNames(names: readonly string[]): string {
   return names.map(encodeURI).join(', ')
 }

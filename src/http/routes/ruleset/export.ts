@@ -5,7 +5,7 @@ import { withNamedAlgorithms } from '../../../catalog/model/named-algorithms.ts'
 import { overviewing } from '../../access/access.ts'
 import { requireRole } from '../../access/guard.ts'
 import { instant, key } from '../../schemas.ts'
-import { bytesOf, jsonParts } from '../../server/response-cache.ts'
+import { encodeParts, jsonParts } from '../../server/response-cache.ts'
 import type { RouteServices } from '../../services.ts'
 import type { App } from '../../types.ts'
 import { warnOfExport } from './export-warnings.ts'
@@ -63,7 +63,7 @@ export function exportRoute(app: App, deps: RouteServices): void {
         if (then.size === 0) then.add(request.query.namespace ?? 'default')
         const { ruleset } = catalog
         warn((namespaces ?? ruleset.namespaces()).filter((name) => !then.has(name) && ruleset.isUsed(name)))
-        return bytesOf(
+        return encodeParts(
           jsonParts({}, { flags: flags.values().map((flag) => withNamedAlgorithms(permissions.flag(flag))), segments }),
         )
       }

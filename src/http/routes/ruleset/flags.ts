@@ -7,10 +7,10 @@ import { hasTag } from '../../../evaluation/model/tags.ts'
 import { reading } from '../../access/access.ts'
 import { ifNoneMatch, missing } from '../../openapi/operation.ts'
 import { key, keyParams, namespace, pageFields } from '../../schemas.ts'
-import { sendPacked } from '../../server/response-cache.ts'
+import { sendCompressed } from '../../server/response-cache.ts'
 import type { RouteServices } from '../../services.ts'
 import type { App } from '../../types.ts'
-import { shownFlag } from '../../views/shown-flag.ts'
+import { redactFlag } from '../../views/shown-flag.ts'
 import { sendRead } from '../../writes/writing.ts'
 import { flagWriteRoutes } from './flag-writes.ts'
 import { createAndDeleteRoutes } from './resource-writes.ts'
@@ -57,7 +57,7 @@ export function flagRoutes(app: App, { catalog, warningCollector }: FlagDeps): v
       if (keys !== undefined) {
         const named = new Set(keys.split(','))
         const found = [...named].map((key) => catalog.flags.get(namespace, key)).filter((flag) => flag !== undefined)
-        return { flags: found.map((flag) => shownFlag(request.permissions, flag, environment)) }
+        return { flags: found.map((flag) => redactFlag(request.permissions, flag, environment)) }
       }
       if (words !== undefined) {
         const { prefix = '', tag } = query
@@ -66,11 +66,11 @@ export function flagRoutes(app: App, { catalog, warningCollector }: FlagDeps): v
           .filter((flag) => flag.key.startsWith(prefix) && (tag === undefined || hasTag(flag, tag)))
         const found = flagsWith(words, within)
         const page = found.slice(0, query.limit ?? pageFlagsMax)
-        return { flags: page.map((flag) => shownFlag(request.permissions, flag, environment)), total: found.length }
+        return { flags: page.map((flag) => redactFlag(request.permissions, flag, environment)), total: found.length }
       }
       const { items, nextCursor } = catalog.flags.list(namespace, query)
-      return sendPacked(request, reply, {
-        flags: items.map((flag) => shownFlag(request.permissions, flag, environment)),
+      return sendCompressed(request, reply, {
+        flags: items.map((flag) => redactFlag(request.permissions, flag, environment)),
         nextCursor,
       })
     },
@@ -96,7 +96,7 @@ export function flagRoutes(app: App, { catalog, warningCollector }: FlagDeps): v
       return sendRead(
         request,
         reply,
-        shownFlag(request.permissions, flag, environment),
+        redactFlag(request.permissions, flag, environment),
         catalog.ruleset.startingOff(namespace),
       )
     },
@@ -110,7 +110,7 @@ export function flagRoutes(app: App, { catalog, warningCollector }: FlagDeps): v
 /** Returns the flags with all words, or those with any word if there is none. */
 function flagsWith(words: string, flags: readonly Flag[]): readonly Flag[] {
   const wanted = [...new Set(words.toLowerCase().split(/\s+/).filter(Boolean))]
-  const texts = flags.map(searchedText)
+  const texts = flags.map(buildSearchText)
   const all = flags.filter((_, i) => wanted.every((word) => texts[i]?.includes(word)))
   return all.length > 0 ? all : flags.filter((_, i) => wanted.some((word) => texts[i]?.includes(word)))
 }
@@ -122,6 +122,6 @@ function existing(catalog: Catalog, namespace: string, key: string): Flag {
 }
 
 /** Returns what a search covers, in lower case. */
-export function searchedText({ key, name, description, owner, tags = [] }: Flag): string {
+export function buildSearchText({ key, name, description, owner, tags = [] }: Flag): string {
   return [key, name, description, owner, ...tags].join('\n').toLowerCase()
 }

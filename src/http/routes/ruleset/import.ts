@@ -30,7 +30,7 @@ import { findReadPermissions } from '../../access/select-grants.ts'
 import * as examples from '../../openapi/examples.ts'
 import { ifMatch, invalid } from '../../openapi/operation.ts'
 import { editQuery, key, trueOrFalse } from '../../schemas.ts'
-import { acceptYaml, createYamlParser, yamlNotesOf } from '../../server/yaml-body.ts'
+import { acceptYaml, createYamlParser, getYamlNotes } from '../../server/yaml-body.ts'
 import type { RouteServices } from '../../services.ts'
 import type { App } from '../../types.ts'
 import { sendChanges } from '../../writes/writing.ts'
@@ -83,7 +83,7 @@ export function importRoute(app: App, { catalog, budgets, warningCollector }: Ro
         checkCombination(request.query)
         const body = isCollection(request.body) ? await parseYaml(jsonBytes(request.body)) : request.body
         const { mode, namespace, keepUnset, turnOn, skipInvalid, format = detectFormat(body) } = request.query
-        const { ambiguous, lacksSegments, ignored } = yamlNotesOf(body)
+        const { ambiguous, lacksSegments, ignored } = getYamlNotes(body)
         const warnings = keepStoredForms(body, ambiguous, (one) =>
           catalog.ruleset.flag(one.namespace ?? namespace, one.key),
         )

@@ -24,7 +24,7 @@ const body = z.strictObject({ environments: z.array(name).min(1).max(declaredMax
 export function initRoute(app: App, { catalog, node }: Pick<RouteServices, 'catalog' | 'node'>): void {
   const { environments, ruleset } = catalog
 
-  function planOf(name: string) {
+  function planEnvironment(name: string) {
     const flags = environments.inheritingFlags({ namespace: allNamespaces, name })
     const on = flags.filter((flag) => canBeEnabled(flag, name)).length
     return { name, created: !declaredEnvironments(ruleset).includes(name), flags: flags.length, on }
@@ -50,7 +50,7 @@ export function initRoute(app: App, { catalog, node }: Pick<RouteServices, 'cata
       if (earlier !== undefined) throw new FlagsError('INVALID', `Nothing was changed, because ${earlier}.`)
       const names = [...new Set(request.body.environments)]
       return reply.runWrite(async (options) => {
-        const plan = names.map(planOf)
+        const plan = names.map(planEnvironment)
         if (!request.query.dryRun) await environments.declare(names, options)
         return { environments: plan, namespaces: ruleset.namespaces() }
       })

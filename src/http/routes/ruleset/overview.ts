@@ -12,7 +12,7 @@ import { overviewing, readingOverview } from '../../access/access.ts'
 import { key } from '../../schemas.ts'
 import type { RouteServices } from '../../services.ts'
 import type { App } from '../../types.ts'
-import { searchCharactersMax, searchedText } from './flags.ts'
+import { buildSearchText, searchCharactersMax } from './flags.ts'
 import { listStops } from './stops.ts'
 
 const foundMax = 50
@@ -30,7 +30,7 @@ const searchQuery = z.strictObject({
 
 /** Adds `GET /status` and `GET /search`, which cover all namespaces that the caller may read. */
 export function overviewRoutes(app: App, { catalog: { ruleset } }: Pick<RouteServices, 'catalog'>): void {
-  const namespacesOf = (permissions: Permissions, asked: string | undefined) =>
+  const listNamespaces = (permissions: Permissions, asked: string | undefined) =>
     permissions.namespacesAsked(asked) ?? ruleset.namespaces()
 
   app.route({
@@ -47,14 +47,17 @@ export function overviewRoutes(app: App, { catalog: { ruleset } }: Pick<RouteSer
     schema: { querystring: statusQuery },
     async handler({ query, permissions }): Promise<CompanyStatus> {
       const status: CompanyStatus = {
-        namespaces: [...namespacesOf(permissions, query.namespace)],
+        namespaces: [...listNamespaces(permissions, query.namespace)],
         releases: [],
         stops: [],
       }
       for (const namespace of status.namespaces) {
         const inNamespace = permissions.within(namespace)
         const asked = query.environment === undefined ? inNamespace.environments : [query.environment]
-        await forEachYielding(ruleset.flags(namespace), (flag) => void status.releases.push(...releasesOf(flag, asked)))
+        await forEachYielding(
+          ruleset.flags(namespace),
+          (flag) => void status.releases.push(...listReleases(flag, asked)),
+        )
         const stops = await listStops(ruleset, inNamespace, { ...query, namespace, held: true })
         status.stops.push(...stops.map((stop) => ({ namespace, ...stop })))
       }
@@ -74,15 +77,15 @@ export function overviewRoutes(app: App, { catalog: { ruleset } }: Pick<RouteSer
     async handler({ query, permissions }) {
       const text = query.text.toLowerCase()
       const byRank: Flag[][] = [[], [], [], []]
-      for (const namespace of namespacesOf(permissions, query.namespace))
-        await forEachYielding(ruleset.flags(namespace), (flag) => void byRank[rankOf(flag, text)]?.push(flag))
+      for (const namespace of listNamespaces(permissions, query.namespace))
+        await forEachYielding(ruleset.flags(namespace), (flag) => void byRank[rankMatch(flag, text)]?.push(flag))
       const found = byRank.flat().slice(0, foundMax)
       return { flags: found.map(({ namespace, key, description }) => ({ namespace, key, description })) }
     },
   })
 }
 
-function releasesOf(flag: Flag, asked: readonly string[] | undefined): CompanyStatus['releases'] {
+function listReleases(flag: Flag, asked: readonly string[] | undefined): CompanyStatus['releases'] {
   const { namespace, key, environments = {} } = flag
   const nowMs = nodeTime.wallMs()
   return (asked ?? [defaultEnvironment, ...Object.keys(environments)]).flatMap((environment) => {
@@ -94,7 +97,7 @@ function releasesOf(flag: Flag, asked: readonly string[] | undefined): CompanySt
 }
 
 /** Returns -1 if the flag does not match. */
-function rankOf(flag: Flag, text: string): number {
+function rankMatch(flag: Flag, text: string): number {
   const own = flag.key.toLowerCase()
-  return [own === text, own.startsWith(text), own.includes(text), searchedText(flag).includes(text)].indexOf(true)
+  return [own === text, own.startsWith(text), own.includes(text), buildSearchText(flag).includes(text)].indexOf(true)
 }

@@ -61,7 +61,7 @@ export async function listStops(
   await forEachYielding(all, (stop) => {
     const flag = ruleset.flag(stop.namespace, stop.key)
     if (!flag || (query.held && !stop.held)) return
-    if ((asked ?? [stop.environment]).some((name) => appliesIn(stop, flag, name, nowMs))) inForce.push(stop)
+    if ((asked ?? [stop.environment]).some((name) => affectsEnvironment(stop, flag, name, nowMs))) inForce.push(stop)
   })
   return inForce
     .sort((a, b) => (a.stamp < b.stamp ? 1 : -1))
@@ -70,7 +70,7 @@ export async function listStops(
     })
 }
 
-function appliesIn(stop: FlagStop, flag: Flag, environment: string, nowMs: number): boolean {
+function affectsEnvironment(stop: FlagStop, flag: Flag, environment: string, nowMs: number): boolean {
   if (stop.action === 'off' && isOnAt(getEffectiveSettings(flag, environment), nowMs)) return false
   if (stop.environment === environment) return true
   if (stop.environment !== defaultEnvironment) return false
