@@ -42,7 +42,7 @@ export class Claims {
   async claim(text: string, number: number): Promise<boolean> {
     const name = hash('sha256', text).slice(0, 16)
     const attempt = randomBytes(8).toString('hex')
-    for (const keeper of this.#keepersOf(name)) {
+    for (const keeper of this.#selectKeepers(name)) {
       const isFirst =
         keeper === this.#deps.self()
           ? this.#book.take(name, number, attempt)
@@ -61,7 +61,7 @@ export class Claims {
     return true
   }
 
-  #keepersOf(name: string): readonly Address[] {
+  #selectKeepers(name: string): readonly Address[] {
     return this.#deps
       .members()
       .map(({ id, address }) => ({ address, rank: murmur32Joined(name, id) }))

@@ -115,7 +115,7 @@ export class StorageWorker {
       looks++
       if (file === null && looks % looksPerAttempt === 0) file = this.#reopen()
       const failure =
-        file === null ? this.#unwritable : (this.#displacementOf(file) ?? this.#faultOf(file, known !== null))
+        file === null ? this.#unwritable : (this.#displacementOf(file) ?? this.#findFault(file, known !== null))
       if (failure !== known) this.#send({ type: 'standing', failure })
       known = failure
     }
@@ -158,7 +158,7 @@ export class StorageWorker {
   }
 
   /** Returns why the next write would fail, or null. Writes only to a disk that is full or `hasFailed`. */
-  #faultOf(file: RegisterFile, hasFailed: boolean): string | null {
+  #findFault(file: RegisterFile, hasFailed: boolean): string | null {
     try {
       if (!hasFailed && this.#home.hasSpace()) return null
       this.#home.tryWrite()

@@ -146,7 +146,7 @@ export class TranslatedFlags<Item> {
     if (!flag) return undefined
     const source = this.#sourceFor(key)
     this.#noteSchedule(key, flag, source.nowMs)
-    const fault = this.#format.omitsInvalid ? this.#faultOf(flag, source) : ''
+    const fault = this.#format.omitsInvalid ? this.#findFault(flag, source) : ''
     if (fault !== '') this.#invalid.add(key)
     const item = fault === '' ? this.#itemOf(flag, source) : `it is invalid: ${fault}`
     this.results.set(key, typeof item === 'string' ? item : this.#measure(key, item))
@@ -218,7 +218,7 @@ export class TranslatedFlags<Item> {
   }
 
   /** Returns the error of a flag, or ''. Reads all its references, because each of them can cause one. */
-  #faultOf(flag: Flag, source: TranslationSource): string {
+  #findFault(flag: Flag, source: TranslationSource): string {
     const { namespace, environment } = this.#scope
     const segments = new Set<string>()
     findReachable([flag.key], (key) => {

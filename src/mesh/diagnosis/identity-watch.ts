@@ -26,7 +26,7 @@ export class IdentityWatch {
   }
 
   onMember({ type, id }: MemberEvent): void {
-    if (type !== 'up' || this.#reported.has(id) || this.#bearersOf(id).length < 2) return
+    if (type !== 'up' || this.#reported.has(id) || this.#findMembersById(id).length < 2) return
     const timer = setTimeout(() => {
       this.#timers.delete(timer)
       this.#report(id)
@@ -36,7 +36,7 @@ export class IdentityWatch {
 
   hints(): readonly string[] {
     return [...this.#reported].flatMap((id) => {
-      const addresses = this.#bearersOf(id).map(({ address }) => address)
+      const addresses = this.#findMembersById(id).map(({ address }) => address)
       if (addresses.length < 2) return []
       return `the nodes at ${addresses.join(' and ')} have the same ID, so --wait can overlook one: restart one of them to give it a new ID`
     })
@@ -48,14 +48,14 @@ export class IdentityWatch {
   }
 
   #report(id: NodeId): void {
-    const bearers = this.#bearersOf(id)
+    const bearers = this.#findMembersById(id)
     if (bearers.length < 2 || this.#reported.has(id) || this.#reported.size >= reportedMax) return
     this.#reported.add(id)
     const nodes = bearers.map(({ address, url }) => `${url} (mesh address ${address})`)
     this.#deps.logger.warn({ node: id, nodes }, 'several nodes have the same id')
   }
 
-  #bearersOf(id: NodeId): MemberView[] {
+  #findMembersById(id: NodeId): MemberView[] {
     return this.#deps.liveMembers().filter((member) => member.id === id)
   }
 }

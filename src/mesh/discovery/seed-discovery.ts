@@ -83,7 +83,7 @@ export class SeedDiscovery {
 
   /** A name often lists this node together with its peers, as a headless Service does, so each address counts. */
   hasSilentAddress(): boolean {
-    const hasAnswered = (address: Address) => this.#isLive(address) || isAliasOf(this.#options.self(), address)
+    const hasAnswered = (address: Address) => this.#isLive(address) || isOwnAlias(this.#options.self(), address)
     return !this.#seeds.every(({ addresses }) => addresses?.every(hasAnswered))
   }
 
@@ -145,7 +145,7 @@ export class SeedDiscovery {
 }
 
 /** Seed lists usually include the node itself, and Debian resolves a machine's own name to 127.0.1.1. */
-function isAliasOf(self: Address, address: Address): boolean {
+function isOwnAlias(self: Address, address: Address): boolean {
   if (address === self) return true
   const [own, other] = [parseAddress(self), parseAddress(address)]
   if (!own || own.port !== other?.port) return false

@@ -41,7 +41,7 @@ export class RoundTrips {
   }
 
   /** Returns the last round trip, or undefined without any. */
-  lastOf(peer: Address): number | undefined {
+  getLatest(peer: Address): number | undefined {
     return this.#samples.get(peer)?.at(-1)
   }
 }

@@ -62,7 +62,7 @@ export class Admission {
       wantsSync: wantsSync || (existing?.wantsSync ?? false),
       askedMs,
     })
-    if (asks) this.#ask(address, this.#proof.cookieFor(address, nowMs))
+    if (asks) this.#ask(address, this.#proof.createCookie(address, nowMs))
   }
 
   /**

@@ -64,7 +64,7 @@ export class Prober {
   setTimeouts(member: Address): void {
     const { swim, health, roundTrips } = this.#deps
     const factor = Math.max(this.#factor, health.slowdown)
-    const travelMs = roundTripFactor * Math.min(roundTrips.lastOf(member) ?? 0, roundTripMsMax)
+    const travelMs = roundTripFactor * Math.min(roundTrips.getLatest(member) ?? 0, roundTripMsMax)
     swim.failureDetector.pingTimeout = factor * directMs + travelMs
     // A detour takes up to two round trips. Probes overlap, so this timeout falls only slowly.
     const { pingReqTimeout } = swim.failureDetector

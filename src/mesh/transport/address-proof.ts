@@ -20,7 +20,7 @@ export class AddressProof {
   }
 
   /** Returns an integer from 2^52 to 2^53. `nowMs` is monotonic. */
-  cookieFor(address: Address, nowMs: number): number {
+  createCookie(address: Address, nowMs: number): number {
     return this.#cookie(address, Math.floor(nowMs / sliceMs))
   }
 

@@ -22,7 +22,7 @@ export interface BulkOptions {
   readonly seal: Seal
   readonly drops: Drops
   /** Returns the base URL of the member with this address. */
-  readonly urlOf: (to: Address) => string | undefined
+  readonly resolveUrl: (to: Address) => string | undefined
   readonly onDelivery: (delivery: Delivery) => void
 }
 
@@ -145,7 +145,7 @@ export class BulkTransport {
   }
 
   async #post(to: Address, frame: Uint8Array): Promise<boolean> {
-    const url = this.#stopped ? undefined : this.#options.urlOf(to)
+    const url = this.#stopped ? undefined : this.#options.resolveUrl(to)
     const body = url === undefined ? null : this.#seal(to, frame)
     const delivered = url !== undefined && body !== null && (await this.#deliver(to, url, body))
     if (delivered) {

@@ -114,7 +114,7 @@ export class Seal {
     header.writeUInt8(version, 2)
     header.writeUInt8(channelCodes[channel] | (key === null ? 0 : sealedBit), 3)
     header.writeUInt32BE(this.#meshHash, meshAt)
-    this.#nonceOf(header, content).copy(header, nonceAt)
+    this.#createNonce(header, content).copy(header, nonceAt)
     this.#sent.set(header.toString('latin1', nonceAt), true)
     if (key === null) return Buffer.concat([header, content])
     const cipher = createCipheriv('aes-256-gcm', key, header.subarray(nonceAt))
@@ -123,7 +123,7 @@ export class Seal {
   }
 
   /** Mixes in the time, a random process ID and a counter, so that identical messages get different nonces. */
-  #nonceOf(header: Buffer, content: Buffer): Buffer {
+  #createNonce(header: Buffer, content: Buffer): Buffer {
     const salt = Buffer.alloc(20)
     salt.writeDoubleBE(Date.now(), 0)
     this.#processId.copy(salt, 8)
@@ -139,7 +139,7 @@ export class Seal {
   peek(bytes: Uint8Array): Pick<Opened, 'channel' | 'from'> | null | undefined {
     if (bytes.length < headerBytes + 1 + 255) return undefined
     const envelope = Buffer.from(bytes.buffer, bytes.byteOffset, headerBytes + 1 + 255)
-    const cause = this.#faultOf(envelope)
+    const cause = this.#findFault(envelope)
     if (cause !== null) return this.#drop(cause)
     const code = envelope.readUInt8(3)
     const isSealed = (code & sealedBit) !== 0
@@ -157,7 +157,7 @@ export class Seal {
   open(bytes: Uint8Array): Opened | null {
     const envelope = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength)
     if (envelope.length > this.#bodyBytesMax + envelopeBytesMax) return this.#drop('tooLarge')
-    const cause = this.#faultOf(envelope)
+    const cause = this.#findFault(envelope)
     if (cause !== null) return this.#drop(cause)
     // The multicast group also delivers our own announcements.
     if (this.#sent.get(envelope.toString('latin1', nonceAt, headerBytes))) return null
@@ -173,14 +173,14 @@ export class Seal {
 
   /** True for an envelope of this mesh in a version that this node cannot read. */
   isIncompatible(bytes: Uint8Array): boolean {
-    return this.#faultOf(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength)) === 'unknownVersion'
+    return this.#findFault(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength)) === 'unknownVersion'
   }
 
   /**
    * Magic, version and mesh name have the same position in every version, so that other meshes can use incompatible
    * ones.
    */
-  #faultOf(envelope: Buffer): DropCause | null {
+  #findFault(envelope: Buffer): DropCause | null {
     if (envelope.length < headerBytes || envelope.readUInt16BE(0) !== magic) return 'malformed'
     if (envelope.readUInt32BE(meshAt) !== this.#meshHash) return 'foreignMesh'
     return envelope.readUInt8(2) === version ? null : 'unknownVersion'

@@ -9,7 +9,7 @@ test('a cookie proves its address for ten seconds at least and twenty at most, a
   const proof = new AddressProof(seededRandom(1))
   fc.assert(
     fc.property(fc.nat(10_000_000), fc.nat(60_000), (atMs, laterMs) => {
-      const cookie = proof.cookieFor(address, atMs)
+      const cookie = proof.createCookie(address, atMs)
       const holds = proof.isProof(address, cookie, atMs + laterMs)
       if (laterMs <= 10_000) expect(holds).toBe(true)
       if (laterMs >= 20_000) expect(holds).toBe(false)
@@ -22,7 +22,7 @@ test('a cookie is a whole number that every node takes for that of a probe, and 
   const proof = new AddressProof(seededRandom(2))
   fc.assert(
     fc.property(fc.string(), fc.nat(), (anybody, atMs) => {
-      const cookie = proof.cookieFor(anybody, atMs)
+      const cookie = proof.createCookie(anybody, atMs)
       expect(Number.isSafeInteger(cookie)).toBe(true)
       expect(cookie).toBeGreaterThanOrEqual(2 ** 52)
       expect(JSON.parse(JSON.stringify(cookie))).toBe(cookie)
@@ -32,6 +32,6 @@ test('a cookie is a whole number that every node takes for that of a probe, and 
 
 test('each process has a secret of its own, and small numbers prove nothing', () => {
   const [one, other] = [new AddressProof(seededRandom(3)), new AddressProof(seededRandom(4))]
-  expect(other.isProof(address, one.cookieFor(address, 0), 0)).toBe(false)
+  expect(other.isProof(address, one.createCookie(address, 0), 0)).toBe(false)
   for (let seq = 0; seq < 1_000; seq++) expect(one.isProof(address, seq, 0)).toBe(false)
 })
