@@ -14,7 +14,7 @@ import type { OutcomeObserver } from '../counters/outcome-observer.ts'
 import { ClientPeers } from '../receipts/client-peers.ts'
 import { ConnectedClients } from '../receipts/connected-clients.ts'
 import { FlagTimes } from '../receipts/flag-times.ts'
-import { receiptHere } from '../receipts/receipt.ts'
+import { buildLocalReceipt } from '../receipts/receipt.ts'
 import { SdkUses } from '../translation/sdk-uses.ts'
 import { dependentSdkWarnings, sdkWarnings } from '../translation/sdk-warnings.ts'
 import { createTranslations } from '../translation/translations.ts'
@@ -125,7 +125,7 @@ export function createSharedDeps(
     callers,
     changes,
     clients,
-    reachHere: (question) => receiptHere(question, reachParts),
+    reachHere: (question) => buildLocalReceipt(question, reachParts),
     documents: createResponseCache(budgets.documents, limits.documents),
     frames: createFrames(catalog, recent),
     freshness,

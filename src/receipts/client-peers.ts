@@ -48,7 +48,7 @@ export class ClientPeers {
   /** Resolves with the numbers of all peers that respond in time, for each inquiry. */
   async inquire(inquiries: readonly Inquiry[]): Promise<readonly (readonly number[])[]> {
     const all = inquiries.map((question) => ({ question, numbers: [] as number[] }))
-    const batches = splitIntoDatagrams(all, ({ question }) => bytesOf(question))
+    const batches = splitIntoDatagrams(all, ({ question }) => measureInquiry(question))
     const deadlineMs = performance.now() + inquiryMs
     const asking = this.#deps.peers().map(({ address }) =>
       sendAll(batches, async (batch) => {
@@ -76,7 +76,7 @@ export class ClientPeers {
 }
 
 /** Returns the size of an inquiry, or of its response if that is larger. */
-function bytesOf(question: Inquiry): number {
+function measureInquiry(question: Inquiry): number {
   return Math.max(JSON.stringify(question).length, question[0] === 'reports' ? 8 * question[2] : 0)
 }
 

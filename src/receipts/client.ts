@@ -58,6 +58,6 @@ export interface Poll {
 }
 
 /** Identifies a polling client. A program has one for each environment that it polls. */
-export function pollerOf({ namespace, environment }: ClientScope, program: string): string {
+export function identifyPoller({ namespace, environment }: ClientScope, program: string): string {
   return `${namespace} ${environment} ${program}`
 }

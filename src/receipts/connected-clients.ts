@@ -5,11 +5,11 @@ import { lostClientsCheckedMax, lostStreamsMax, streamsMax } from '../base/limit
 import { nodeTime } from '../base/node-time.ts'
 import type { ClientGroup, ClientScope, FormerClients } from '../counters/client-census.ts'
 import type { ClientIdentity, LostClient, Poll } from './client.ts'
-import { type Client, type ClientDescription, pollerOf } from './client.ts'
+import { type Client, type ClientDescription, identifyPoller } from './client.ts'
 import type { ClientPeers } from './client-peers.ts'
 import { IdentifiedClients } from './identified-clients.ts'
 import type { Inquiry } from './inquiry.ts'
-import { inquiry, sumOf } from './inquiry.ts'
+import { addUp, inquiry } from './inquiry.ts'
 import type { PollingClient } from './polling-clients.ts'
 import { PollingClients } from './polling-clients.ts'
 import { ProgramStreams } from './program-streams.ts'
@@ -33,7 +33,7 @@ const overdueMs = 1_000
 const reportsMax = 128
 
 /** Hashes an application's or poller's name, which is sent to other nodes and can contain an address. */
-const digestOf = (name: string) => hash('sha256', name, 'base64url').slice(0, 10)
+const shortenName = (name: string) => hash('sha256', name, 'base64url').slice(0, 10)
 
 /**
  * The clients that keep flags in memory, with the time for which each has confirmed them:
@@ -78,15 +78,15 @@ export class ConnectedClients {
 
   /** Adds the client of an open stream. Returns a function that removes it. */
   addStream(stream: StreamClient, programName: string, identity?: ClientIdentity): () => void {
-    const program = digestOf(programName)
+    const program = shortenName(programName)
     this.#streams.set(stream.id, stream)
     stream.isIdentified = identity !== undefined
     const streams = this.#streamsOf.getOrInsertComputed(program, () => new ProgramStreams())
     streams.open(stream)
     stream.expectLoad = () => streams.expectLoad()
     // It has loaded its flags, which looks like a poll.
-    const poller = pollerOf(stream.description, programName)
-    this.#polling.delete(digestOf(poller))
+    const poller = identifyPoller(stream.description, programName)
+    this.#polling.delete(shortenName(poller))
     const id = identity && digestIdentity(identity, poller)
     if (identity && canBeTurnedAway(identity)) this.#proxied.add(stream.description)
     if (id) this.#identified.opened(id, stream)
@@ -117,7 +117,7 @@ export class ConnectedClients {
     const stream = this.#streams.get(id)
     if (!stream) {
       const [, departed] = /^goodbye:([\w.-]{1,64})$/.exec(question) ?? []
-      if (departed) this.#identified.departed(digestOf(departed))
+      if (departed) this.#identified.departed(shortenName(departed))
       if (node !== undefined) this.#peers.forward(question)
       return
     }
@@ -132,13 +132,13 @@ export class ConnectedClients {
   /** A client has received all flags, or that they are unchanged. */
   polled(poll: Poll): void {
     if (poll.identity) {
-      const id = digestIdentity(poll.identity, pollerOf(poll.description, poll.program))
+      const id = digestIdentity(poll.identity, identifyPoller(poll.description, poll.program))
       if (canBeTurnedAway(poll.identity)) this.#proxied.add(poll.description)
       this.#identified.polled(id, poll)
       return
     }
-    const id = digestOf(poll.id)
-    const program = digestOf(poll.program)
+    const id = shortenName(poll.id)
+    const program = shortenName(poll.program)
     const streams = this.#streamsOf.get(program)
     // Clients with a stream also load changes that do not fit an event.
     if (streams && !poll.isUnchanged) return
@@ -151,7 +151,7 @@ export class ConnectedClients {
 
   /** A client has sent a report. It counts for the streams of its program. */
   reported(programName: string, connection: object): void {
-    const program = digestOf(programName)
+    const program = shortenName(programName)
     this.#reports.add(program, connection, performance.now())
     this.#streamsOf.get(program)?.takeReports(this.#reports.of(program))
   }
@@ -197,7 +197,7 @@ export class ConnectedClients {
   /** Returns the lost clients that may lack the flags of `sinceMs`, unless they have returned to any node. */
   async listLost(scope: ClientScope, sinceMs: number): Promise<readonly LostClient[]> {
     const oldestMs = performance.now() - lostReportedMs
-    const pollers = this.#polling.lost().filter(({ inquiry }) => sumOf(this.respond(inquiry)) === 0)
+    const pollers = this.#polling.lost().filter(({ inquiry }) => addUp(this.respond(inquiry)) === 0)
     // Closed browser tabs must not crowd out the names of servers.
     const rank = ({ client }: LostClient) => (client.description.instance ? 0 : 1)
     const lost = [...this.#identified.lost(), ...pollers, ...this.#lostStreams]
@@ -208,7 +208,7 @@ export class ConnectedClients {
     const returned = new Map<string, number>()
     return lost.filter(({ inquiry: [kind, program] }, index) => {
       const used = kind === 'streams' ? (returned.get(program) ?? 0) : 0
-      if (sumOf(found[index]) <= used) return true
+      if (addUp(found[index]) <= used) return true
       if (kind === 'streams') returned.set(program, used + 1)
       return false
     })
@@ -227,9 +227,9 @@ export class ConnectedClients {
     const groups = [...Map.groupBy(valid, String).values()] as [Inquiry, ...Inquiry[]][]
     const found = await this.#peers.inquire(groups.map(([trace]) => trace))
     const returned = groups.map((group, index) =>
-      Math.min(group.length, sumOf(found[index]) + sumOf(this.respond(group[0]))),
+      Math.min(group.length, addUp(found[index]) + addUp(this.respond(group[0]))),
     )
-    return { count: Math.max(0, count - sumOf(returned)), forMs }
+    return { count: Math.max(0, count - addUp(returned)), forMs }
   }
 
   /** See `inquiry`. */
@@ -253,11 +253,11 @@ export class ConnectedClients {
   *groups(): Generator<ClientGroup> {
     const wallMs = Math.floor(nodeTime.wallMs())
     for (const [program, streams] of this.#streamsOf)
-      for (const { description } of streams) yield groupOf(description, 0, ['streams', program, wallMs])
+      for (const { description } of streams) yield toClientGroup(description, 0, ['streams', program, wallMs])
     for (const { description, everyMs, program, id, unchangedWallMs } of this.#polling.live())
-      yield groupOf(description, everyMs, ['poll', program, id, 0, unchangedWallMs])
+      yield toClientGroup(description, everyMs, ['poll', program, id, 0, unchangedWallMs])
     for (const { client, openStream, inquiry } of this.#identified.latestContacts())
-      if (!openStream) yield groupOf(client.description, 'everyMs' in client ? client.everyMs : 0, inquiry)
+      if (!openStream) yield toClientGroup(client.description, 'everyMs' in client ? client.everyMs : 0, inquiry)
   }
 
   async #findOwnIdentified(isSelected: (client: Client) => boolean): Promise<readonly Client[]> {
@@ -266,7 +266,7 @@ export class ConnectedClients {
     // Proxies and a JVM with a full heap can leave a stream open after its client has moved on.
     const doubtful = contacts.filter(({ openStream }) => !openStream || (openStream.owesSinceMs ?? dueMs) < dueMs)
     const found = await this.#peers.inquire(doubtful.map(({ inquiry }) => inquiry))
-    const moved = new Set(doubtful.filter((_contact, index) => sumOf(found[index]) > 0))
+    const moved = new Set(doubtful.filter((_contact, index) => addUp(found[index]) > 0))
     return contacts.filter((contact) => !moved.has(contact)).map(({ client }) => client)
   }
 
@@ -277,7 +277,7 @@ export class ConnectedClients {
       streams: [...times.keys()],
     }))
     const found = await this.#peers.inquire(closed.map(({ program, sinceWallMs }) => ['streams', program, sinceWallMs]))
-    return closed.flatMap(({ streams }, index) => streams.slice(sumOf(found[index]))).filter(isSelected)
+    return closed.flatMap(({ streams }, index) => streams.slice(addUp(found[index]))).filter(isSelected)
   }
 
   async #findOwnPolling(isSelected: (client: Client) => boolean): Promise<readonly PollingClient[]> {
@@ -285,7 +285,7 @@ export class ConnectedClients {
     const found = await this.#peers.inquire(
       polling.map(({ program, id, seenWallMs, unchangedWallMs }) => ['poll', program, id, seenWallMs, unchangedWallMs]),
     )
-    return polling.filter((_client, index) => sumOf(found[index]) === 0)
+    return polling.filter((_client, index) => addUp(found[index]) === 0)
   }
 
   async #fetchReports(needsReport: (stream: StreamClient) => boolean): Promise<void> {
@@ -364,9 +364,9 @@ function canBeTurnedAway({ saysGoodbye = false, isProxied = false }: ClientIdent
 
 /** A goodbye can arrive from another address, so it names only the id. Other clients keep the digest of earlier nodes. */
 function digestIdentity({ id, saysGoodbye }: ClientIdentity, poller: string): string {
-  return digestOf(saysGoodbye ? id : `${poller} ${id}`)
+  return shortenName(saysGoodbye ? id : `${poller} ${id}`)
 }
 
-function groupOf({ namespace, environment }: ClientDescription, returnMs: number, trace: Inquiry): ClientGroup {
+function toClientGroup({ namespace, environment }: ClientDescription, returnMs: number, trace: Inquiry): ClientGroup {
   return [namespace, environment, returnMs, 1, [trace]]
 }

@@ -19,6 +19,6 @@ export const inquiry = z.union([
 ])
 export type Inquiry = z.infer<typeof inquiry>
 
-export function sumOf(numbers: readonly number[] = []): number {
+export function addUp(numbers: readonly number[] = []): number {
   return numbers.reduce((sum, number) => sum + number, 0)
 }

@@ -40,7 +40,7 @@ interface ReceiptDeps {
  * Checks whether this node and its clients are using at least a given version, and whether the flag is on. Waits
  * briefly for clients to confirm.
  */
-export async function receiptHere(
+export async function buildLocalReceipt(
   { key, version, ...scope }: ReceiptQuestion,
   { catalog, census, clients, flagTimes }: ReceiptDeps,
 ): Promise<NodeReceipt> {
@@ -50,21 +50,22 @@ export async function receiptHere(
   const before = census?.beforeStart(scope, nodeTime.wallMs())
   const flag = catalog.flags.get(scope.namespace, key)
   const wallMs = nodeTime.wallMs()
-  const isOnIn = (environment: string) => flag !== undefined && isOnAt(getEffectiveSettings(flag, environment), wallMs)
-  const staysOnInDefault = isOnIn(defaultEnvironment) && !isOnIn(scope.environment ?? defaultEnvironment)
+  const isEnabled = (environment: string) =>
+    flag !== undefined && isOnAt(getEffectiveSettings(flag, environment), wallMs)
+  const staysOnInDefault = isEnabled(defaultEnvironment) && !isEnabled(scope.environment ?? defaultEnvironment)
   const [listed, lost, former, stillOn] = await Promise.all([
     clients.list(scope, sinceMs),
     clients.listLost(scope, sinceMs),
     before && clients.withoutReturned(before),
     staysOnInDefault ? listWithoutEnvironment({ catalog, clients }, scope.namespace) : [],
   ])
-  const counts = countClients(listed, sinceMs, isOnIn)
+  const counts = countClients(listed, sinceMs, isEnabled)
   const crashed = census?.listCrashed(scope, wallMs) ?? []
   const namedLost = nameFirst(lost.map(({ client }) => client))
   return {
     hasVersion: isReached,
     ...(isReached && sinceMs > 0 && { servedForMs: Math.round(performance.now() - sinceMs) }),
-    ...(flag && { enabled: isOnIn(scope.environment ?? defaultEnvironment) }),
+    ...(flag && { enabled: isEnabled(scope.environment ?? defaultEnvironment) }),
     ...counts,
     // A node that has not read its census cannot rule out clients.
     unknown: counts.unknown + Number(clients.hasUnlisted) + (former?.count ?? (census ? 1 : 0)),
@@ -91,11 +92,11 @@ function nameFirst(clients: readonly Client[]): NodeReceipt['missing'] {
   return clients.slice(0, clientsNamedMax).map((client) => describeMissing(client, performance.now()))
 }
 
-/** Counts the clients by whether they have the flags of `sinceMs`. `isOnIn` returns the switch of the flag. */
+/** Counts the clients by whether they have the flags of `sinceMs`. `isEnabled` returns the switch of the flag. */
 function countClients(
   clients: readonly (Client | PollingClient)[],
   sinceMs: number,
-  isOnIn: (environment: string) => boolean,
+  isEnabled: (environment: string) => boolean,
 ): Omit<NodeReceipt, 'hasVersion'> {
   const nowMs = performance.now()
   const confirmed = clients.filter(({ currentMs }) => currentMs >= sinceMs)
@@ -107,7 +108,7 @@ function countClients(
     expected,
     expectedInMs: Math.ceil(Math.max(0, ...pollsInMs)),
     unknown: missing.length - expected,
-    confirmedOn: confirmed.filter(({ description }) => isOnIn(description.environment)).length,
+    confirmedOn: confirmed.filter(({ description }) => isEnabled(description.environment)).length,
     missing: nameFirst(missing),
   }
 }

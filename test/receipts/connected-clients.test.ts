@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
-import { pollerOf } from '../../src/receipts/client.ts'
+import { identifyPoller } from '../../src/receipts/client.ts'
 import { ClientPeers } from '../../src/receipts/client-peers.ts'
 import { ConnectedClients } from '../../src/receipts/connected-clients.ts'
 import type { Inquiry } from '../../src/receipts/inquiry.ts'
@@ -15,7 +15,7 @@ function connectClient() {
     new ClientPeers({ peers: () => [], ask: async () => undefined }),
   )
   const open = (id?: string) => clients.addStream(new StreamClient(description, true), 'shop', id ? { id } : undefined)
-  const poll = { id: pollerOf(description, 'shop'), description, program: 'shop', statedIntervalMs: undefined }
+  const poll = { id: identifyPoller(description, 'shop'), description, program: 'shop', statedIntervalMs: undefined }
   const close = open()
   vi.advanceTimersByTime(60_000)
   return {

@@ -4,7 +4,7 @@ import { murmur32 } from '../../base/hashing/hash.ts'
 import type { Scope } from '../../base/scope.ts'
 import { detach } from '../../base/text/detach.ts'
 import type { ClientDescription, ClientIdentity, ClientKind, Poll } from '../../receipts/client.ts'
-import { pollerOf } from '../../receipts/client.ts'
+import { identifyPoller } from '../../receipts/client.ts'
 import type { ConnectedClients } from '../../receipts/connected-clients.ts'
 import { StreamClient } from '../../receipts/stream-client.ts'
 import type { Caller } from '../access/authenticator.ts'
@@ -81,7 +81,7 @@ export function toPoll(contact: Contact, { kind, isEvaluated, isUnchanged, start
   const { accept, 'if-none-match': etag, 'last-event-id': position } = contact.headers
   if ((isEvaluated && (etag ?? position) === undefined) || accept?.includes(';transient=true')) return undefined
   const program = identifyProgram(contact)
-  const poller = pollerOf(contact, program)
+  const poller = identifyPoller(contact, program)
   return {
     id: isEvaluated ? `${poller} ${murmur32(JSON.stringify(contact.asked))}` : poller,
     identity: readIdentity(contact.headers),
