@@ -19,7 +19,7 @@ export const sampleKind = 'sample'
  */
 const usageRetention: Retention = {
   hasDeletions: false,
-  keptMsOf,
+  getRetentionMs,
   isCounted: (key) => parseCounterKey(key).kind !== sampleKind,
   newestMax: usageRegistersMax,
   newestBytesMax: Number.POSITIVE_INFINITY,
@@ -48,7 +48,7 @@ export function usageCollection(effects: CollectionEffects): CollectionDeclarati
   return { name: usageName, effects, retention: usageRetention, profile: countersProfile }
 }
 
-function keptMsOf({ key }: RegisterHead, get: GetRegister): number {
+function getRetentionMs({ key }: RegisterHead, get: GetRegister): number {
   const slice = parseSliceKey(key)
   if (slice !== undefined) return isCovered(slice, get) ? slice.level.keptMs : countsKeptMs
   const { kind } = parseCounterKey(key)

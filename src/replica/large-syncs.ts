@@ -10,7 +10,7 @@ export interface LargeSyncsDeps {
   readonly pendingWrites: Pick<PendingWrites, 'holdSaves' | 'releaseSaves'>
   readonly queue: MergeQueue
   readonly recordsPerStep: number
-  readonly resourceOf: (registerKey: string) => string
+  readonly identifyResource: (registerKey: string) => string
   /** Overlapping syncs deliver the same records. */
   readonly isMerged: (record: RegisterRecord) => boolean
   /** Returns the records that took effect. */
@@ -60,12 +60,12 @@ export class LargeSyncs {
   }
 
   *#mergeInSteps(records: readonly RegisterRecord[], listener: MergeListener): MergeSteps {
-    const { effects, pendingWrites, recordsPerStep, resourceOf, isMerged } = this.#deps
+    const { effects, pendingWrites, recordsPerStep, identifyResource, isMerged } = this.#deps
     const remaining = new Map<string, RegisterRecord[]>()
     let now = yield
     for (let at = 0; at < records.length; at += recordsPerStep) {
       for (const record of records.slice(at, at + recordsPerStep))
-        if (!isMerged(record)) remaining.getOrInsertComputed(resourceOf(record.key), () => []).push(record)
+        if (!isMerged(record)) remaining.getOrInsertComputed(identifyResource(record.key), () => []).push(record)
       now = yield
     }
 
@@ -85,7 +85,7 @@ export class LargeSyncs {
   /** Call it before other records from peers are merged. */
   mergeAhead(now: Now, records: readonly RegisterRecord[]): void {
     if (!this.#partial) return
-    const resources = records.map(({ key }) => this.#deps.resourceOf(key))
+    const resources = records.map(({ key }) => this.#deps.identifyResource(key))
     this.#merge(now, this.#partial, resources, Number.POSITIVE_INFINITY)
   }
 

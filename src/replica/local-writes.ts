@@ -71,7 +71,7 @@ export class LocalWrites {
   ): Pick<LocalWrite, 'stamp' | 'records'> {
     const seen = changes.map(({ key }) => this.#pendingWrites.lastStamp(key))
     const newest = seen.reduce((a, b) => (b > a ? b : a), noStamp)
-    const stamp = this.#clock.tick(wallMs, this.#writerOf(content, seen), newest)
+    const stamp = this.#clock.tick(wallMs, this.#deriveWriter(content, seen), newest)
     const records = changes.map(({ key, value }, i) => ({ key, stamp, seen: seen[i] ?? noStamp, value }))
     return { stamp, records }
   }
@@ -80,7 +80,7 @@ export class LocalWrites {
    * Two processes resumed from one VM snapshot can write at the same instant. Hashing the write into the stamp ensures
    * that equal stamps still mean equal records.
    */
-  #writerOf(content: ContentHash, seen: readonly Stamp[]): Writer {
+  #deriveWriter(content: ContentHash, seen: readonly Stamp[]): Writer {
     return content.update(`${this.#salt} ${seen.join()}`).digest('hex').slice(0, 16)
   }
 

@@ -14,7 +14,7 @@ export interface Retention {
    * Returns the lifetime of a register in ms after its stamp, or Infinity. `get` reads other registers of the
    * collection.
    */
-  keptMsOf(register: RegisterHead, get: (key: string) => RegisterRecord | undefined): number
+  getRetentionMs(register: RegisterHead, get: (key: string) => RegisterRecord | undefined): number
   /** True for registers of which only the newest are kept. See `newest-window.ts`. */
   isCounted(key: string): boolean
   readonly newestMax: number
@@ -27,7 +27,7 @@ export interface Retention {
 export function keepAll(): Retention {
   return {
     hasDeletions: true,
-    keptMsOf: () => Number.POSITIVE_INFINITY,
+    getRetentionMs: () => Number.POSITIVE_INFINITY,
     isCounted: () => false,
     newestMax: Number.POSITIVE_INFINITY,
     newestBytesMax: Number.POSITIVE_INFINITY,

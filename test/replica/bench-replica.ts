@@ -55,7 +55,7 @@ export class BenchReplica {
     } = options
     const random = seededRandom(seed)
     const effects = this.#effects()
-    const retention = { ...keepAll(), keptMsOf: () => keptMs, isGenuine }
+    const retention = { ...keepAll(), getRetentionMs: () => keptMs, isGenuine }
     const collections = [{ name: 'rules', effects, retention }] as const
     this.replica = createReplica({ self, id: '0'.repeat(16), random, effects, collections })
     this.rules = this.replica.collection('rules')

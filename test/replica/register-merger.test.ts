@@ -137,7 +137,7 @@ test('a genuine entry that comes again is checked no more', () => {
 test('what has outlived its retention is dropped here and on the disk, and deletions are no change to tell', () => {
   const { merger, events, forgotten, counted, keys } = intakeWith({
     // The switch of a deleted flag is not needed.
-    keptMsOf: ({ key }, get) => (key.startsWith('switch of') && get(key.slice(10)) === undefined ? 0 : dayMs),
+    getRetentionMs: ({ key }, get) => (key.startsWith('switch of') && get(key.slice(10)) === undefined ? 0 : dayMs),
   })
   const old = noon - dayMs - 1
   merger.commit(now, [recordOf('k', old), recordOf('deleted', old, null), recordOf('young', old + 1)])

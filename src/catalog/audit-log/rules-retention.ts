@@ -24,7 +24,7 @@ export function rulesRetention(options: RulesRetentionOptions): Retention {
   const { logMs = defaultLogMs, logEntriesMax = 100_000, logBytesMax = 1e8, sha256 } = options
   return {
     hasDeletions: true,
-    keptMsOf({ key }) {
+    getRetentionMs({ key }) {
       if (isLogKey(key)) return logMs
       // The end of a session names a person, and replaces no value.
       return parseEndedKey(key) === undefined ? Number.POSITIVE_INFINITY : recentDeletionMs

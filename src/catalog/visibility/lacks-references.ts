@@ -8,14 +8,14 @@ import {
 } from '../../evaluation/model/references.ts'
 import { openEnvelope, unpackData } from '../../evaluation/ruleset/envelope.ts'
 import type { RegisterValue, Ruleset } from '../../evaluation/ruleset/ruleset.ts'
-import { resourceOf } from '../writes/write-format.ts'
+import { identifyResource } from '../writes/write-format.ts'
 
 /** True if a register refers to a flag or segment that is neither in the ruleset nor among the other registers. */
 export function lacksReferences(
   registers: readonly RegisterValue[],
   ruleset: Pick<Ruleset, 'flag' | 'segment'>,
 ): boolean {
-  const included = new Set(registers.map(({ key }) => resourceOf(key)))
+  const included = new Set(registers.map(({ key }) => identifyResource(key)))
   return registers.some(({ key, value }) => {
     const name = parseRegisterKey(key)
     if (!name || !value) return false

@@ -6,7 +6,7 @@ import type { AppliedChange, RegisterValue, Ruleset } from '../../evaluation/rul
 import type { ChangedVersions } from '../../evaluation/ruleset/versions.ts'
 import type { Collection } from '../../replica/ports.ts'
 import { createSchedule, type DueChange, type Schedule, type ScheduleDeps } from '../model/schedule.ts'
-import { hasReferences, resourceOf } from '../writes/write-format.ts'
+import { hasReferences, identifyResource } from '../writes/write-format.ts'
 import { lacksReferences } from './lacks-references.ts'
 
 /** Changes this large are compiled before the first evaluation. A group commit is usually smaller. */
@@ -294,7 +294,7 @@ class Listeners<News extends readonly unknown[]> {
 /** Returns the flag or segment of a register. Stops belong to their flag. */
 function findResource(registerKey: string): string | undefined {
   const name = isStopKey(registerKey) ? parseRulesetKey(registerKey) : undefined
-  return name?.kind === 'stop' ? resourceKey('flag', name.namespace, name.key) : resourceOf(registerKey)
+  return name?.kind === 'stop' ? resourceKey('flag', name.namespace, name.key) : identifyResource(registerKey)
 }
 
 function collectVersions(elapsed: readonly DueChange[]): ReadonlyMap<string, ChangedVersions> {

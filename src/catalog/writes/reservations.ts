@@ -2,7 +2,7 @@ import type { Now } from '../../base/clock.ts'
 import { isObject } from '../../base/is-object.ts'
 import type { Steps, YieldEvery } from '../../base/pauses/steps.ts'
 import type { Address, Collection } from '../../replica/ports.ts'
-import { hasReferences, resourceOf } from './write-format.ts'
+import { hasReferences, identifyResource } from './write-format.ts'
 
 const renewEveryMs = 1_000
 /** A writer that has crashed or paused holds up the others for this long. */
@@ -88,7 +88,7 @@ export class Reservations {
     if (!this.hasAny) return false
     const resources = new Set<string>()
     for (const key of registerKeys) {
-      const resource = resourceOf(key)
+      const resource = identifyResource(key)
       if (resource !== undefined && resources.add(resource).size > askedMax) return true
     }
     if (resources.size === 0) return false
@@ -118,7 +118,7 @@ export class Reservations {
 function* collectResources(changes: readonly { readonly key: string }[]): Steps<ReadonlySet<string | undefined>> {
   const resources = new Set<string | undefined>()
   for (const { key } of changes) {
-    resources.add(resourceOf(key))
+    resources.add(identifyResource(key))
     yield
   }
   return resources

@@ -7,7 +7,7 @@ import type { Stamp } from '../../crdt/stamp.ts'
 import type { Collection } from '../../replica/ports.ts'
 import { PlanOutdated } from './replanner.ts'
 import type { Reservations } from './reservations.ts'
-import { resourceOf } from './write-format.ts'
+import { identifyResource } from './write-format.ts'
 import type { Turn, WriteTurns } from './write-turns.ts'
 
 /** A long import would never finish while peers keep changing its flags, so it finally proceeds with a warning. */
@@ -170,8 +170,8 @@ export class WriteFence {
 
   #sharesResource(changed: readonly string[]): boolean {
     if (changed.length === 0) return false
-    const resources = new Set(changed.map((key) => resourceOf(key) ?? key))
-    return this.#registerKeys.some((key) => resources.has(resourceOf(key) ?? key))
+    const resources = new Set(changed.map((key) => identifyResource(key) ?? key))
+    return this.#registerKeys.some((key) => resources.has(identifyResource(key) ?? key))
   }
 }
 

@@ -15,19 +15,19 @@ import { replaces, revive } from './revive.ts'
 /** The log entries of a write list its registers. */
 export function writeFormat(compression: Compression): WriteFormat {
   return {
-    resourceOf,
+    identifyResource,
     hasReferences,
     replaces: (winner, origin) => replaces(winner, origin),
     revive: (winner, loser, together) =>
       revive(winner, loser, () => {
-        const resource = resourceOf(winner.key)
+        const resource = identifyResource(winner.key)
         const isEntry = ({ key, stamp }: RegisterRecord) =>
-          stamp === winner.stamp && isLogKey(key) && resourceOf(key) === resource
+          stamp === winner.stamp && isLogKey(key) && identifyResource(key) === resource
         const entry = together.find(isEntry)
         return entry && decodeEntry(entry, compression)?.life?.birth
       }),
-    contentIn(record) {
-      const resource = resourceOf(record.key)
+    readContent(record) {
+      const resource = identifyResource(record.key)
       const entry = isLogKey(record.key) ? decodeEntry(record, compression) : undefined
       if (!resource || !entry) return undefined
       const { registers: changed, version, life, resources = 1 } = entry
@@ -44,7 +44,7 @@ export function writeFormat(compression: Compression): WriteFormat {
 }
 
 /** Returns the flag or segment of a register or log entry. */
-export function resourceOf(registerKey: string): string | undefined {
+export function identifyResource(registerKey: string): string | undefined {
   const name = isLogKey(registerKey) ? parseLogKey(registerKey) : parseRegisterKey(registerKey)
   if (name?.kind !== 'flag' && name?.kind !== 'segment') return undefined
   return resourceKey(name.kind, name.namespace, name.key)
@@ -52,5 +52,9 @@ export function resourceOf(registerKey: string): string | undefined {
 
 /** True for the parts of flags and segments, except for switches. */
 export function hasReferences(registerKey: string): boolean {
-  return !isLogKey(registerKey) && !partName(registerKey).startsWith('switch|') && resourceOf(registerKey) !== undefined
+  return (
+    !isLogKey(registerKey) &&
+    !partName(registerKey).startsWith('switch|') &&
+    identifyResource(registerKey) !== undefined
+  )
 }

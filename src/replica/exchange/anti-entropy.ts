@@ -170,12 +170,12 @@ export class AntiEntropy {
     running.isEarlierNewcomer = frame.forgotAtWallMs === neverForgot && isOfEarlierRelease(peers.get(session.peer))
     if (running.isEarlierNewcomer) horizon.onEarlierNewcomer(now)
     if (session.isWithholding || !horizon.isBehind(running.theirHorizonMs)) return
-    if (this.#doubtfulOf(now, running, map.heads()).length > 0) session.withhold()
+    if (this.#findDoubtfulKeys(now, running, map.heads()).length > 0) session.withhold()
     else horizon.advanceTo(running.theirHorizonMs)
   }
 
   /** Returns the keys of the registers that the peer could have deleted without keeping a tombstone. */
-  #doubtfulOf(now: Now, { theirHorizonMs }: Running, registers: Iterable<RegisterHead>): string[] {
+  #findDoubtfulKeys(now: Now, { theirHorizonMs }: Running, registers: Iterable<RegisterHead>): string[] {
     // A wrong clock can have left a time in the future.
     const forgotAtWallMs = Math.min(theirHorizonMs, now.wallMs)
     return Iterator.from(registers)
@@ -187,7 +187,7 @@ export class AntiEntropy {
   /** Decides after a comparison whether the next session merges. */
   #judge(now: Now, running: Running): SyncOutcome {
     const { session, theirHorizonMs } = running
-    const doubtful = this.#doubtfulOf(now, running, session.unknownToPeer.map(toHead))
+    const doubtful = this.#findDoubtfulKeys(now, running, session.unknownToPeer.map(toHead))
     if (doubtful.length > 0) {
       this.#deps.effects.emit({ type: 'too-old', peer: session.peer, doubtful })
       return 'too-old'

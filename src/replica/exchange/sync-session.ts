@@ -182,7 +182,7 @@ export class SyncSession {
       for (const entry of this.state.listEntries({ bits, prefix })) {
         if (!lacking.delete(fingerprintText(entry))) this.#send(entry)
       }
-      for (const entry of this.#waitingIn({ bits, prefix })) {
+      for (const entry of this.#listWaiting({ bits, prefix })) {
         if (lacking.delete(fingerprintText(entry))) this.#gather(entry)
       }
       if (lacking.size > 0) this.#wants.push({ bits, prefix, fingerprints: [...lacking] })
@@ -243,7 +243,7 @@ export class SyncSession {
     const summary = this.state.summarize(range)
     // For an empty range, the peer would resend records that we have buffered. Report a difference, so that it lists
     // them.
-    return summary.count === 0 && this.#waitingIn(range).length > 0 ? { ...nothing, count: 1 } : summary
+    return summary.count === 0 && this.#listWaiting(range).length > 0 ? { ...nothing, count: 1 } : summary
   }
 
   #compare(theirs: RangeSummary): void {
@@ -251,13 +251,13 @@ export class SyncSession {
     const { high, low } = theirs.fingerprint
     if (ours.count === theirs.count && ours.fingerprint.high === high && ours.fingerprint.low === low) return
     if (theirs.count === 0) for (const entry of this.state.listEntries(theirs)) this.#send(entry)
-    else if (theirs.bits === positionBits || (ours.count <= listedMax && this.#waitingIn(theirs).length === 0))
+    else if (theirs.bits === positionBits || (ours.count <= listedMax && this.#listWaiting(theirs).length === 0))
       this.#lists.push(theirs)
     // If the peer lists its records, it does not send those that wait here.
     else this.#summaries.push(...splitRange(theirs))
   }
 
-  #waitingIn(range: KeyRange): Entry[] {
+  #listWaiting(range: KeyRange): Entry[] {
     return this.#waiting?.listEntries(range) ?? []
   }
 

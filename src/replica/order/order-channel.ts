@@ -52,13 +52,13 @@ export class OrderChannel {
 
   /** Sends a message that needs a response. */
   request(peer: Peer, message: OrderMessage): void {
-    this.#debtOf(peer)
+    this.#getDebt(peer)
     this.send(peer, message)
   }
 
   /** `owesMore` is true if the peer has further open requests. */
   onResponse(peer: Peer, owesMore: boolean): void {
-    if (owesMore) this.#debtOf(peer).respondedMs = this.clock.nowMs
+    if (owesMore) this.#getDebt(peer).respondedMs = this.clock.nowMs
     else this.#debts.delete(peer)
   }
 
@@ -92,7 +92,7 @@ export class OrderChannel {
     this.#unsent.clear()
   }
 
-  #debtOf(peer: Peer): Debt {
+  #getDebt(peer: Peer): Debt {
     const { nowMs } = this.clock
     return this.#debts.getOrInsert(peer, { respondedMs: nowMs, requestedMs: nowMs })
   }

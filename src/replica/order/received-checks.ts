@@ -63,19 +63,19 @@ export class ReceivedChecks {
   }
 
   onEqualRoot(peer: Peer): void {
-    for (const { alsoLacking } of this.#stalledFor(inFlightMs)) alsoLacking.add(peer)
+    for (const { alsoLacking } of this.#findStalled(inFlightMs)) alsoLacking.add(peer)
   }
 
   /** Returns a register of each write that is worth waiting for. */
   awaitedKeys(): readonly string[] {
     const unreachable = this.#unreachableWriters()
-    return this.#stalledFor(0).flatMap(({ peer, check }) => (unreachable.has(peer) ? [] : check.key))
+    return this.#findStalled(0).flatMap(({ peer, check }) => (unreachable.has(peer) ? [] : check.key))
   }
 
   /** See `ReplicationFault`. */
   fault(): 'behind' | 'incomplete' | undefined {
     const unreachable = this.#unreachableWriters()
-    if (this.#stalledFor(stuckMs).some(({ peer }) => !unreachable.has(peer))) return 'behind'
+    if (this.#findStalled(stuckMs).some(({ peer }) => !unreachable.has(peer))) return 'behind'
     return unreachable.size > 0 ? 'incomplete' : undefined
   }
 
@@ -89,10 +89,10 @@ export class ReceivedChecks {
   /** If most nodes cannot fetch a write, its author is the faulty one, and must not block the others from writing. */
   #unreachableWriters(): ReadonlySet<Peer> {
     const isMajority = ({ alsoLacking }: ReceivedCheck) => 2 * (alsoLacking.size + 1) > this.#deps.peers.size + 1
-    return new Set(this.#stalledFor(stuckMs).flatMap((received) => (isMajority(received) ? received.peer : [])))
+    return new Set(this.#findStalled(stuckMs).flatMap((received) => (isMajority(received) ? received.peer : [])))
   }
 
-  #stalledFor(ms: number): readonly ReceivedCheck[] {
+  #findStalled(ms: number): readonly ReceivedCheck[] {
     const all = Array.from(this.#waiting, ([, received]) => received)
     return all.filter(
       ({ firstReceivedMs }) => this.#channel.clock.since(Math.max(firstReceivedMs, this.#progressMs)) >= ms,

@@ -43,11 +43,11 @@ export class SentChecks {
   constructor(
     deps: Pick<CollectionDeps, 'peers' | 'effects' | 'random'>,
     channel: OrderChannel,
-    resourceOf: (registerKey: string) => string,
+    identifyResource: (registerKey: string) => string,
   ) {
     this.#deps = deps
     this.#channel = channel
-    this.#resourceOf = resourceOf
+    this.#resourceOf = identifyResource
   }
 
   send(name: string, witnesses: readonly Witness[], limitMs: number, push?: AwaitedChange['push']): void {

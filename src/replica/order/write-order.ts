@@ -24,12 +24,12 @@ export class WriteOrder {
   constructor(
     deps: CollectionDeps,
     isActive: (registerKey: string) => boolean,
-    resourceOf: (registerKey: string) => string,
+    identifyResource: (registerKey: string) => string,
   ) {
     this.#deps = deps
     this.#channel = new OrderChannel(deps)
     this.turns = new Turns(deps, this.#channel, (peer) => this.sentChecks.announceRecent(peer))
-    this.sentChecks = new SentChecks(deps, this.#channel, resourceOf)
+    this.sentChecks = new SentChecks(deps, this.#channel, identifyResource)
     this.receivedChecks = new ReceivedChecks(deps, this.#channel, isActive)
   }
 

@@ -16,7 +16,7 @@ import { inputCount } from '../../support/input-count.ts'
 
 const [minuteMs, hourMs, dayMs] = [60_000, 3_600_000, 86_400_000]
 const cell: Cell = { namespace: 'default', environment: 'default', flag: 'f', variation: 'on', reason: 'STATIC' }
-const keptMsOf = usageCollection({ append: () => {}, forget: () => {}, emit: () => {} }).retention!.keptMsOf
+const getRetentionMs = usageCollection({ append: () => {}, forget: () => {}, emit: () => {} }).retention!.getRetentionMs
 
 const never = Number.POSITIVE_INFINITY
 const finestFrom = { minute: [0, 0], hour: [0, never], day: [never, never] } as const
@@ -34,7 +34,7 @@ class Held {
 
   expire(wallMs: number): void {
     const gone = [...this.records.values()].filter((record) =>
-      isExpired(record, wallMs, keptMsOf(toHead(record), this.#get)),
+      isExpired(record, wallMs, getRetentionMs(toHead(record), this.#get)),
     )
     for (const { key } of gone) this.records.delete(key)
   }

@@ -177,8 +177,8 @@ test('the subjects of a running comparison never expire, and those of an ended o
   const { samples, serve } = meshOf(1).all[0]!
   serve({ targetingKey: 'first' })
   const [{ key, value }] = samples.flush({ wallMs: startMs }) as [RegisterChange]
-  const { keptMsOf, isCounted } = usageCollection({} as never).retention!
-  const keptMs = (value: unknown) => keptMsOf({ key } as never, () => ({ value }) as never)
+  const { getRetentionMs, isCounted } = usageCollection({} as never).retention!
+  const keptMs = (value: unknown) => getRetentionMs({ key } as never, () => ({ value }) as never)
   expect([keptMs(value), keptMs(new Uint8Array()), isCounted(key)]).toEqual([
     Number.POSITIVE_INFINITY,
     90 * 86_400_000,
