@@ -32,7 +32,7 @@ export class Assignments {
     const { targetingKey, formerTargetingKey } = context
     if (!targetingKey || context[assignedAttribute] !== undefined) return context
     const own = this.load(targetingKey)
-    const taken = formerTargetingKey ? without(this.load(`${formerTargetingKey}`), own) : []
+    const taken = formerTargetingKey ? omitAssignments(this.load(`${formerTargetingKey}`), own) : []
     const assigned = [...own, ...taken]
     if (taken.length > 0) this.save(targetingKey, assigned)
     return { ...context, [assignedAttribute]: assigned }
@@ -45,13 +45,13 @@ export class Assignments {
       reason === 'SPLIT' && variation !== undefined ? [formatAssignment(key, variation)] : [],
     )
     if (served.some((one) => !held.includes(one)))
-      this.save(`${context.targetingKey}`, [...without(held, served), ...served])
+      this.save(`${context.targetingKey}`, [...omitAssignments(held, served), ...served])
   }
 
   /** Returns the variations of a subject. One line per flag, because names contain no control characters. */
   load(subject: string): readonly string[] {
     try {
-      return this.#storage.getItem(this.#nameOf(subject))?.split('\n') ?? []
+      return this.#storage.getItem(this.#toStorageKey(subject))?.split('\n') ?? []
     } catch (error) {
       this.#fail(error)
       return []
@@ -60,7 +60,7 @@ export class Assignments {
 
   save(subject: string, assigned: readonly string[]): void {
     try {
-      this.#storage.setItem(this.#nameOf(subject), assigned.join('\n'))
+      this.#storage.setItem(this.#toStorageKey(subject), assigned.join('\n'))
     } catch (error) {
       this.#fail(error)
     }
@@ -70,18 +70,18 @@ export class Assignments {
     this.#onFailure(`storage of assignments: ${error instanceof Error ? error.message : error}`)
   }
 
-  #nameOf(subject: string): string {
+  #toStorageKey(subject: string): string {
     const { namespace, environment } = this.#scope
     return `flags/${namespace}/${environment}/${subject}`
   }
 }
 
 /** Returns the assignments of flags that are not in `others`. */
-export function without(assigned: readonly string[], others: readonly string[]): readonly string[] {
-  const flags = new Set(others.map(flagIn))
-  return assigned.filter((one) => !flags.has(flagIn(one)))
+export function omitAssignments(assigned: readonly string[], others: readonly string[]): readonly string[] {
+  const flags = new Set(others.map(parseFlagKey))
+  return assigned.filter((one) => !flags.has(parseFlagKey(one)))
 }
 
-export function flagIn(assigned: string): string {
+export function parseFlagKey(assigned: string): string {
   return assigned.slice(0, assigned.indexOf('='))
 }

@@ -2,7 +2,7 @@ import type { Json } from '../evaluation/model/model.ts'
 import { FlagReader } from './flag-reader.ts'
 import type { AnyFlags, FlagTypes, KeyOf, ValueOf } from './flag-types.ts'
 import { warnOfIgnored, warnOfOverrides } from './ignored-options.ts'
-import { type ClientOptions, settingsOf } from './options.ts'
+import { type ClientOptions, resolveOptions } from './options.ts'
 import { Session } from './session.ts'
 import { type Snapshot, SnapshotSource, snapshotFormat } from './snapshot-source.ts'
 
@@ -23,7 +23,7 @@ export class FlagsClient<Flags extends FlagTypes<Flags> = AnyFlags> extends Flag
     } catch {
       // A page without a bundler has no `process`.
     }
-    const session = new Session(settingsOf(options))
+    const session = new Session(resolveOptions(options))
     await session.start()
     try {
       if (process.env.NODE_ENV !== 'production') warnOfOverrides(options.overrides, session)

@@ -22,7 +22,11 @@ export interface Evaluable {
 }
 
 /** Returns a flag that has the same result for every context. */
-export function evaluable(evaluation: Evaluation, version = '', metadata?: FlagDefinition['metadata']): Evaluable {
+export function createConstantFlag(
+  evaluation: Evaluation,
+  version = '',
+  metadata?: FlagDefinition['metadata'],
+): Evaluable {
   const isForPages = metadata?.availableTo !== serversOnly
   return {
     version,
@@ -36,7 +40,7 @@ export function evaluable(evaluation: Evaluation, version = '', metadata?: FlagD
 }
 
 /** Identifies a subject and flag version. After a change such as a new step, nodes may need the exposure again. */
-export function exposureName(
+export function toExposureKey(
   flag: Omit<AskedResult['flag'], 'key'>,
   context: EvaluationContext,
   nowMs: number,

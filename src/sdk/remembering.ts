@@ -2,28 +2,28 @@ import type { compileSubject } from '../evaluation/compile/conditions/attribute.
 import { assignedAttribute, formatAssignment } from '../evaluation/model/existing-users.ts'
 import type { EvaluationContext, Targeting } from '../evaluation/model/model.ts'
 import type { collectFlagReferences } from '../evaluation/model/references.ts'
-import { type Assignments, flagIn, without } from './assignments.ts'
+import { type Assignments, omitAssignments, parseFlagKey } from './assignments.ts'
 import type { Evaluable } from './evaluable.ts'
 
 /** The evaluation functions are injected, so that `RemoteFlagsClient` does not have to load them. */
-export interface RememberingDeps {
+export interface StoredAssignmentDeps {
   readonly compileSubject: typeof compileSubject
   readonly collectFlagReferences: typeof collectFlagReferences
   readonly assignments: Assignments
-  readonly targetingOf: (key: string) => Targeting | undefined
+  readonly findTargeting: (key: string) => Targeting | undefined
 }
 
 /**
  * Wraps a flag so that its contexts include the stored variations. A variation belongs to the subject that the rollout
  * splits by: a rollout by workspace keeps it for everyone in that workspace, but not for their other workspaces.
  */
-export function remembering(deps: RememberingDeps, flag: Evaluable, key: string): Evaluable {
-  const { assignments, targetingOf, collectFlagReferences } = deps
+export function withStoredAssignments(deps: StoredAssignmentDeps, flag: Evaluable, key: string): Evaluable {
+  const { assignments, findTargeting, collectFlagReferences } = deps
 
   /** Returns the variation of a flag that is stored for another subject than the user. */
   function ofSubject(name: string, context: EvaluationContext): readonly string[] {
-    const { subject, former } = subjectsOf(deps, name, context)
-    const load = (from: string) => assignments.load(from).filter((one) => flagIn(one) === name)
+    const { subject, former } = findSubjects(deps, name, context)
+    const load = (from: string) => assignments.load(from).filter((one) => parseFlagKey(one) === name)
     if (subject === undefined) return []
     const own = load(subject)
     if (own.length > 0) return own
@@ -34,18 +34,19 @@ export function remembering(deps: RememberingDeps, flag: Evaluable, key: string)
 
   function keep(subject: string, served: readonly string[]): void {
     const held = assignments.load(subject)
-    if (served.some((one) => !held.includes(one))) assignments.save(subject, [...without(held, served), ...served])
+    if (served.some((one) => !held.includes(one)))
+      assignments.save(subject, [...omitAssignments(held, served), ...served])
   }
 
   function withStored(ofUser: EvaluationContext): EvaluationContext {
     const asked = new Set([key])
     for (const name of asked)
-      for (const other of collectFlagReferences(targetingOf(name) ?? {}).flags.keys()) asked.add(other)
+      for (const other of collectFlagReferences(findTargeting(name) ?? {}).flags.keys()) asked.add(other)
     const stored = [...asked].flatMap((name) => ofSubject(name, ofUser))
     if (stored.length === 0) return ofUser
     return {
       ...ofUser,
-      [assignedAttribute]: [...without((ofUser[assignedAttribute] ?? []) as string[], stored), ...stored],
+      [assignedAttribute]: [...omitAssignments((ofUser[assignedAttribute] ?? []) as string[], stored), ...stored],
     }
   }
 
@@ -64,7 +65,7 @@ export function remembering(deps: RememberingDeps, flag: Evaluable, key: string)
       const ofUser = assignments.addTo(context)
       const result = flag.evaluate(withStored(ofUser), nowMs)
       if (result.reason !== 'SPLIT' || result.variation === undefined) return result
-      const { subject } = subjectsOf(deps, key, context)
+      const { subject } = findSubjects(deps, key, context)
       if (subject !== undefined) keep(subject, [formatAssignment(key, result.variation)])
       else if (ofUser !== context) assignments.store(ofUser, [{ ...result, key }])
       return result
@@ -79,12 +80,12 @@ interface Subjects {
   readonly former: readonly string[]
 }
 
-function subjectsOf(
-  { targetingOf, compileSubject }: RememberingDeps,
+function findSubjects(
+  { findTargeting, compileSubject }: StoredAssignmentDeps,
   key: string,
   context: EvaluationContext,
 ): Subjects {
-  const { rules = [], fallthrough } = targetingOf(key) ?? {}
+  const { rules = [], fallthrough } = findTargeting(key) ?? {}
   const serves = [...rules.map(({ serve }) => serve), fallthrough]
   const splits = serves.flatMap((serve) =>
     serve && 'rollout' in serve ? [[serve.rollout.bucketBy ?? 'targetingKey'].flat()] : [],

@@ -5,9 +5,9 @@ import { replaceNonJson } from '../evaluation/model/values/whole-numbers.ts'
 import { checksum } from './checksum.ts'
 import { Connection } from './connection/connection.ts'
 import type { NodeRequest } from './connection/node-api.ts'
-import { objectIn } from './connection/response-body.ts'
+import { parseObject } from './connection/response-body.ts'
 import { FlagsClientError } from './errors.ts'
-import { type Evaluable, evaluable } from './evaluable.ts'
+import { createConstantFlag, type Evaluable } from './evaluable.ts'
 import type { Settings } from './options.ts'
 import type { ResultSource } from './result-source.ts'
 import type { SavedContent } from './ruleset/cache-keeper.ts'
@@ -58,7 +58,7 @@ export class RemoteSession extends Connection implements ResultSource {
   /** Throws TypeError for an invalid snapshot. */
   constructor(settings: Settings, { context, bootstrap }: Start) {
     super(settings)
-    this.#bootstrap = bootstrap && resultsIn(bootstrap)
+    this.#bootstrap = bootstrap && readSnapshot(bootstrap)
     this.namespace = settings.namespace
     this.environment = settings.environment
     this.#selection = settings.selection
@@ -67,7 +67,7 @@ export class RemoteSession extends Connection implements ResultSource {
 
   find(key: string): Evaluable | undefined {
     const result = this.#results.get(key)
-    return result && flagOf(result)
+    return result && toEvaluable(result)
   }
 
   keys(): string[] {
@@ -133,12 +133,12 @@ export class RemoteSession extends Connection implements ResultSource {
   /** Takes only newer flags and switch-offs from a node that lacks a write, which can also concern a segment. */
   #withNewer(sent: readonly RemoteResult[], ahead: string): readonly RemoteResult[] {
     const isOff = (result: RemoteResult) => result.reason === 'DISABLED'
-    const versionOf = (result: RemoteResult | undefined) => (result ? `${result.metadata?.version ?? ''}` : ahead)
+    const readVersion = (result: RemoteResult | undefined) => (result ? `${result.metadata?.version ?? ''}` : ahead)
     // Only the result of a flag that is off applies to the next user too.
     const merged = new Map([...this.#results].filter(([, held]) => this.#resultsOf === this.#contexts || isOff(held)))
     for (const result of sent) {
       const held = this.#results.get(result.key)
-      const isNewer = isOff(result) ? versionOf(result) >= versionOf(held) : versionOf(result) > versionOf(held)
+      const isNewer = isOff(result) ? readVersion(result) >= readVersion(held) : readVersion(result) > readVersion(held)
       if (isNewer || (held && !merged.has(result.key))) merged.set(result.key, result)
     }
     return [...merged.values()]
@@ -166,7 +166,7 @@ function isChanged(before: RemoteResult | undefined, after: RemoteResult | undef
 }
 
 /** Throws TypeError for an invalid snapshot. */
-function resultsIn({ format, flags, root, takenAt }: Snapshot): KnownResults {
+function readSnapshot({ format, flags, root, takenAt }: Snapshot): KnownResults {
   if (format !== snapshotFormat) throw new TypeError(`This is not a snapshot of format ${snapshotFormat}.`)
   const results = Object.entries(flags).map(([key, { variation, ...evaluation }]) => ({
     ...evaluation,
@@ -177,7 +177,7 @@ function resultsIn({ format, flags, root, takenAt }: Snapshot): KnownResults {
 }
 
 /** OFREP omits the value of a variation that is null. */
-function flagOf({
+function toEvaluable({
   variant,
   value = variant && null,
   reason = 'ERROR',
@@ -187,12 +187,16 @@ function flagOf({
 }: RemoteResult): Evaluable {
   const { version, ruleId, ...others } = metadata
   const failure = errorCode && { errorCode, errorDetails }
-  return evaluable({ value, variation: variant, reason, ...(ruleId && { ruleId }), ...failure }, version, others)
+  return createConstantFlag(
+    { value, variation: variant, reason, ...(ruleId && { ruleId }), ...failure },
+    version,
+    others,
+  )
 }
 
 /** Throws FlagsClientError for other content, such as a login page. */
 function parseResults(text: string): RemoteResults {
-  const results = objectIn(text)
+  const results = parseObject(text)
   if (Array.isArray(results.flags) && isObject(results.metadata)) return results as unknown as RemoteResults
   throw new FlagsClientError('MALFORMED', 'The node does not return evaluations.')
 }

@@ -2,7 +2,7 @@ import type { EvaluationContext } from '../evaluation/model/model.ts'
 import { FlagReader } from './flag-reader.ts'
 import type { AnyFlags, FlagTypes } from './flag-types.ts'
 import { warnOfIgnored } from './ignored-options.ts'
-import { type ClientOptions, type RulesetCache, settingsOf } from './options.ts'
+import { type ClientOptions, type RulesetCache, resolveOptions } from './options.ts'
 import { RemoteSession } from './remote-session.ts'
 import type { Snapshot } from './snapshot-source.ts'
 
@@ -45,7 +45,7 @@ export class RemoteFlagsClient<Flags extends FlagTypes<Flags> = AnyFlags> extend
       // See `FlagsClient.connect`.
       if (process.env.NODE_ENV !== 'production') warnOfIgnored(options, ['private', 'overrides'])
     } catch {}
-    const session = new RemoteSession(settingsOf(options), { context, bootstrap })
+    const session = new RemoteSession(resolveOptions(options), { context, bootstrap })
     await session.start()
     return new RemoteFlagsClient<Flags>(session)
   }

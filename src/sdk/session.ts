@@ -2,16 +2,16 @@ import { compileSubject } from '../evaluation/compile/conditions/attribute.ts'
 import { collectFlagReferences } from '../evaluation/model/references.ts'
 import { Connection } from './connection/connection.ts'
 import type { NodeRequest, Scope } from './connection/node-api.ts'
-import { released } from './connection/release-process.ts'
+import { unrefTimer } from './connection/release-process.ts'
 import { toClientError } from './errors.ts'
 import type { Evaluable } from './evaluable.ts'
 import type { Settings } from './options.ts'
 import { UsageTally } from './reports/usage-tally.ts'
 import type { ResultSource } from './result-source.ts'
 import type { SavedContent } from './ruleset/cache-keeper.ts'
-import { loadLibraries, missingLibraries } from './ruleset/load-libraries.ts'
+import { findMissingLibraries, loadLibraries } from './ruleset/load-libraries.ts'
 import { LocalRuleset } from './ruleset/local-ruleset.ts'
-import { allowedOverrides, forced } from './ruleset/overrides.ts'
+import { filterOverrides, markForced } from './ruleset/overrides.ts'
 import { checkRuleset, parseRuleset, type RulesetDocument } from './ruleset/ruleset-document.ts'
 
 /** Milliseconds until the next attempt to load a library. */
@@ -41,16 +41,16 @@ export class Session extends Connection implements ResultSource {
     if (namespace === this.namespace && environment === this.environment) return
     this.namespace = namespace
     this.environment = environment
-    this.#ruleset.force(allowedOverrides({ ...this.#settings, environment }))
+    this.#ruleset.force(filterOverrides({ ...this.#settings, environment }))
   }
 
   find(key: string): Evaluable | undefined {
     const flag = this.#ruleset.find(key)
-    if (flag && this.#ruleset.isForced(key)) return forced(flag)
-    const { assignments, remembering } = this
-    if (!flag || !assignments || !remembering) return flag
-    return remembering(
-      { assignments, compileSubject, collectFlagReferences, targetingOf: (name) => this.#ruleset.targeting(name) },
+    if (flag && this.#ruleset.isForced(key)) return markForced(flag)
+    const { assignments, withStoredAssignments } = this
+    if (!flag || !assignments || !withStoredAssignments) return flag
+    return withStoredAssignments(
+      { assignments, compileSubject, collectFlagReferences, findTargeting: (name) => this.#ruleset.targeting(name) },
       flag,
       key,
     )
@@ -137,7 +137,7 @@ export class Session extends Connection implements ResultSource {
 
   /** Flags that need a missing library return their fallbacks, and all others work. */
   async #loadLibraries(document: RulesetDocument): Promise<boolean> {
-    const missing = missingLibraries(document)
+    const missing = findMissingLibraries(document)
     if (missing.length === 0) return true
     try {
       await loadLibraries(missing)
@@ -146,7 +146,7 @@ export class Session extends Connection implements ResultSource {
       this.fail(toClientError(error, 'Cannot load code that some flags need'))
       clearTimeout(this.#libraryTimer)
       if (!this.closing.signal.aborted)
-        this.#libraryTimer = released(setTimeout(() => void this.#retryLibraries(), libraryRetryMs))
+        this.#libraryTimer = unrefTimer(setTimeout(() => void this.#retryLibraries(), libraryRetryMs))
       return false
     }
   }
@@ -165,6 +165,6 @@ export class Session extends Connection implements ResultSource {
       if (changed.length > 0) this.listeners.emit('change', changed)
       this.#awaitSchedule()
     }
-    this.#scheduleTimer = released(setTimeout(elapse, waitMs))
+    this.#scheduleTimer = unrefTimer(setTimeout(elapse, waitMs))
   }
 }

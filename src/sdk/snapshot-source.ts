@@ -1,7 +1,7 @@
 import { isObject } from '../base/is-object.ts'
 import type { Evaluation } from '../evaluation/model/model.ts'
 import { FlagsClientError } from './errors.ts'
-import { type Evaluable, evaluable } from './evaluable.ts'
+import { createConstantFlag, type Evaluable } from './evaluable.ts'
 import { Listeners } from './listeners.ts'
 import type { ClientEvents, ClientStatus } from './reports/client-events.ts'
 import type { ResultSource } from './result-source.ts'
@@ -47,7 +47,9 @@ export class SnapshotSource implements ResultSource {
     this.#snapshot = snapshot
     this.namespace = snapshot.namespace
     this.environment = snapshot.environment
-    this.#flags = new Map(Object.entries(snapshot.flags).map(([key, evaluation]) => [key, evaluable(evaluation)]))
+    this.#flags = new Map(
+      Object.entries(snapshot.flags).map(([key, evaluation]) => [key, createConstantFlag(evaluation)]),
+    )
   }
 
   get status(): ClientStatus {

@@ -2,13 +2,13 @@ import { Assignments } from './assignments.ts'
 import { checksum } from './checksum.ts'
 import type { Scope } from './connection/node-api.ts'
 import type { Settings } from './options.ts'
-import { remembering } from './remembering.ts'
+import { withStoredAssignments } from './remembering.ts'
 import { type CacheDeps, CacheKeeper, type SavedContent } from './ruleset/cache-keeper.ts'
 
 interface Storages {
   readonly assignments: Assignments | undefined
   readonly cache: CacheKeeper | undefined
-  readonly remembering: typeof remembering
+  readonly withStoredAssignments: typeof withStoredAssignments
 }
 
 /**
@@ -33,5 +33,9 @@ export async function openStorages(
   const dependsOnKey = !!apiKey && !(namespace && environment)
   const keeper = cache && new CacheKeeper({ ...deps, cache, owner, dependsOnKey })
   await keeper?.load(use)
-  return { assignments: assignments && new Assignments(assignments, scope, deps.onFailure), cache: keeper, remembering }
+  return {
+    assignments: assignments && new Assignments(assignments, scope, deps.onFailure),
+    cache: keeper,
+    withStoredAssignments,
+  }
 }

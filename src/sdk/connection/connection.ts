@@ -2,7 +2,7 @@ import type { Assignments } from '../assignments.ts'
 import { FlagsClientError, toClientError } from '../errors.ts'
 import { Listeners } from '../listeners.ts'
 import type { Settings } from '../options.ts'
-import type { remembering } from '../remembering.ts'
+import type { withStoredAssignments } from '../remembering.ts'
 import type { ClientEvents, ClientStatus } from '../reports/client-events.ts'
 import { Reporter } from '../reports/reporter.ts'
 import type { UsageTally } from '../reports/usage-tally.ts'
@@ -11,7 +11,7 @@ import { type Content, Follower, type NodeState } from './follower.ts'
 import { NodeApi, type NodeRequest } from './node-api.ts'
 import { NodeClock } from './node-clock.ts'
 import { Plan } from './plan.ts'
-import { openClients, released, saysGoodbye } from './release-process.ts'
+import { openClients, saysGoodbye, unrefTimer } from './release-process.ts'
 
 /** Maximum milliseconds between signs of life from a healthy node. Streams contain a comment every 15 s. */
 const heardEveryMs = 40_000
@@ -39,7 +39,7 @@ export abstract class Connection implements Content {
   protected warning: FlagsClientError | undefined
   protected assignments: Assignments | undefined
   /** Loaded together with the storages. */
-  protected remembering: typeof remembering | undefined
+  protected withStoredAssignments: typeof withStoredAssignments | undefined
   #failures = 0
   #staleTimer: ReturnType<typeof setTimeout> | undefined
   readonly #plan: Plan
@@ -240,7 +240,7 @@ export abstract class Connection implements Content {
   #lost(failure: FlagsClientError | undefined): void {
     if (this.#state === 'closed') return
     if (failure) this.fail(failure)
-    this.#staleTimer ??= released(setTimeout(() => this.#becomeStale(), this.#settings.staleAfterMs))
+    this.#staleTimer ??= unrefTimer(setTimeout(() => this.#becomeStale(), this.#settings.staleAfterMs))
     this.#failures++
     const hopeless = failure?.code === 'REFUSED' || (this.hasRuleset && this.#failures >= this.#settings.urls.length)
     if (hopeless) this.#settle()

@@ -148,7 +148,7 @@ export class Follower {
 
   #learn(headers: Headers): void {
     const { api, plan } = this.#deps
-    plan.learn(api.nodesIn(headers), api.nodesIn(headers, 'flags-distant-nodes'))
+    plan.learn(api.readNodeUrls(headers), api.readNodeUrls(headers, 'flags-distant-nodes'))
   }
 
   #alive(node: string, state: NodeState): void {

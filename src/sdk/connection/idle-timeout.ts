@@ -1,5 +1,5 @@
 import { onVisibility } from '../../base/hidden-tab.ts'
-import { released } from './release-process.ts'
+import { unrefTimer } from './release-process.ts'
 
 /**
  * If a timer fires this many milliseconds late, the process was suspended. Data that has arrived in the meantime must
@@ -37,7 +37,7 @@ export class IdleTimeout {
       this.expired = true
       this.#abort()
     }
-    this.#timer = released(setTimeout(expire, ms))
+    this.#timer = unrefTimer(setTimeout(expire, ms))
   }
 
   /** Must be called after the request. Aborts it if it is still running. */
@@ -60,7 +60,7 @@ export function pause(ms: number, signal: AbortSignal = new AbortController().si
       forget()
       resolve()
     }
-    const timer = released(setTimeout(done, ms))
+    const timer = unrefTimer(setTimeout(done, ms))
     signal.addEventListener('abort', done)
     const forget = onVisibility(done)
   })

@@ -6,7 +6,7 @@ import { FlagsClientError, toClientError } from '../errors.ts'
 import { IdleTimeout } from './idle-timeout.ts'
 import type { NodeClock } from './node-clock.ts'
 import { releaseProcess, saysGoodbye } from './release-process.ts'
-import { chunksOf, objectIn } from './response-body.ts'
+import { parseObject, readChunks } from './response-body.ts'
 
 /** Nodes replace flags with a newer schema by errors. */
 const accepted = `schema=${schemaVersion};protocol=2`
@@ -102,15 +102,15 @@ export class NodeApi {
     return this.ask(node, { ...request, headers: sent }, async (response, idleTimeout) => {
       const { headers, status, ok } = response
       if (status === 304) return { headers }
-      if (!ok) throw await rejection(node, response)
-      return { headers, text: await textOf(response, idleTimeout) }
+      if (!ok) throw await toResponseError(node, response)
+      return { headers, text: await readText(response, idleTimeout) }
     })
   }
 
   /** Answers the question of a stream. An empty answer is the smallest request that every client may send. */
   confirm(node: string, body = '{"confirm":""}'): Promise<Headers> {
     return this.ask(node, { path: '/stream', body }, async (response) => {
-      if (!response.ok) throw await rejection(node, response)
+      if (!response.ok) throw await toResponseError(node, response)
       await response.text()
       return response.headers
     })
@@ -123,13 +123,13 @@ export class NodeApi {
     try {
       const headers = { 'last-event-id': position, accept: `text/event-stream;${this.#accepted}` }
       const response = await this.#fetch(node, { ...request, headers }, idleTimeout)
-      if (!response.ok) throw await rejection(node, response)
+      if (!response.ok) throw await toResponseError(node, response)
       if (!response.headers.get('content-type')?.startsWith('text/event-stream'))
         throw new FlagsClientError('MALFORMED', `${node} does not return a stream.`)
-      const chunks = chunksOf(response)
+      const chunks = readChunks(response)
       if (!chunks) throw new FlagsClientError('MALFORMED', 'This `fetch` does not support streams.')
       return {
-        events: eventsOf(chunks, idleTimeout, node),
+        events: readEvents(chunks, idleTimeout, node),
         headers: response.headers,
         end: () => idleTimeout.end(),
       }
@@ -140,7 +140,7 @@ export class NodeApi {
   }
 
   /** Returns the other nodes that a response names, or undefined if it does not name any or the client ignores them. */
-  nodesIn(headers: Headers, name = 'flags-nodes'): string[] | undefined {
+  readNodeUrls(headers: Headers, name = 'flags-nodes'): string[] | undefined {
     const { discover, isSecure } = this.#options
     const allowed = isSecure ? 'https:' : 'http'
     const named = discover ? headers.get(name)?.split(',') : undefined
@@ -197,9 +197,9 @@ async function fetchSafely(fetcher: typeof fetch, url: string, request: RequestI
 }
 
 /** Converts an error response to a FlagsClientError. */
-export async function rejection(node: string, response: Response): Promise<FlagsClientError> {
+export async function toResponseError(node: string, response: Response): Promise<FlagsClientError> {
   const { status } = response
-  const message = `${node} returns ${status}. ${detailOf(await response.text().catch(() => ''))}`.trim()
+  const message = `${node} returns ${status}. ${readErrorDetail(await response.text().catch(() => ''))}`.trim()
   if (status === 401 || status === 403) return new FlagsClientError('REFUSED', message)
   if (status !== 429 && status !== 503) return new FlagsClientError('MALFORMED', message)
   // It can also be a date.
@@ -208,8 +208,8 @@ export async function rejection(node: string, response: Response): Promise<Flags
 }
 
 /** Extracts the detail from an RFC 9457 problem or an OFREP error. Returns '' for any other body. */
-function detailOf(text: string): string {
-  const { errorDetails, detail = errorDetails } = objectIn(text)
+function readErrorDetail(text: string): string {
+  const { errorDetails, detail = errorDetails } = parseObject(text)
   return typeof detail === 'string' ? detail : ''
 }
 
@@ -218,8 +218,8 @@ function explained(error: unknown, node: string, { expired }: IdleTimeout): Flag
   return toClientError(error, `Cannot reach ${node}`)
 }
 
-async function textOf(response: Response, idleTimeout: IdleTimeout): Promise<string> {
-  const chunks = chunksOf(response)
+async function readText(response: Response, idleTimeout: IdleTimeout): Promise<string> {
+  const chunks = readChunks(response)
   if (!chunks) return response.text()
   const decoder = new TextDecoder()
   let text = ''
@@ -234,7 +234,7 @@ async function textOf(response: Response, idleTimeout: IdleTimeout): Promise<str
   return text + decoder.decode()
 }
 
-async function* eventsOf(
+async function* readEvents(
   chunks: AsyncIterable<Uint8Array>,
   idleTimeout: IdleTimeout,
   node: string,

@@ -87,7 +87,7 @@ export class Plan {
   constructor({ nodes, pollMs, random }: PlanOptions) {
     this.#pollMs = pollMs
     this.#random = random
-    for (const node of nodes) this.#nodes.set(node, notesOf(true))
+    for (const node of nodes) this.#nodes.set(node, createNotes(true))
   }
 
   get nodes(): string[] {
@@ -104,7 +104,7 @@ export class Plan {
       if (!configured && node !== this.#current && !nodes.includes(node)) this.#nodes.delete(node)
     const isAway = this.#nodes.get(this.#current)?.isDistant
     for (const node of nodes) {
-      const notes = this.#nodes.get(node) ?? { ...notesOf(false), isDistant: true }
+      const notes = this.#nodes.get(node) ?? { ...createNotes(false), isDistant: true }
       // A distant node does not know what is near the client.
       if (!isAway) notes.isDistant = distant.includes(node)
       this.#nodes.set(node, notes)
@@ -118,9 +118,9 @@ export class Plan {
 
   /** Returns the nodes for a request outside the steps: `first`, near ones, distant ones, and those that rest. */
   inOrder(first: string | undefined, nowMs: number): string[] {
-    const rankOf = ([node, { restsUntilMs, isDistant }]: [string, NodeNotes]) =>
+    const rankNode = ([node, { restsUntilMs, isDistant }]: [string, NodeNotes]) =>
       restsUntilMs > nowMs ? restsUntilMs : node === first ? 0 : isDistant ? 2 : 1
-    return [...this.#nodes].sort((one, other) => rankOf(one) - rankOf(other)).map(([node]) => node)
+    return [...this.#nodes].sort((one, other) => rankNode(one) - rankNode(other)).map(([node]) => node)
   }
 
   /** Makes other nodes come first for a while, unless they already do. */
@@ -140,7 +140,7 @@ export class Plan {
 
   next(outcome: Outcome, nowMs: number): Step {
     // The notes about a node that the client has forgotten are lost.
-    const current = this.#nodes.get(this.#current) ?? notesOf(false)
+    const current = this.#nodes.get(this.#current) ?? createNotes(false)
     switch (outcome.what) {
       case 'loaded':
         this.#hasRuleset = true
@@ -235,7 +235,7 @@ export class Plan {
   }
 }
 
-function notesOf(configured: boolean): NodeNotes {
+function createNotes(configured: boolean): NodeNotes {
   return { configured, restsUntilMs: 0, busyUntilMs: 0, streamBlockedUntilMs: 0, streamBlocks: 0 }
 }
 

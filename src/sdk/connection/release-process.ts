@@ -43,7 +43,7 @@ process?.once?.('beforeExit', () => {
 })
 
 /** Keeps a timer from holding a Node.js process open. Browser timers are plain numbers, and need nothing. */
-export function released<Timer>(timer: Timer): Timer {
+export function unrefTimer<Timer>(timer: Timer): Timer {
   ;(timer as { unref?: () => void }).unref?.()
   return timer
 }

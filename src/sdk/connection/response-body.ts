@@ -6,7 +6,7 @@ import { isObject } from '../../base/is-object.ts'
 type Body = ReadableStream<Uint8Array> | AsyncIterable<Uint8Array> | null | undefined
 
 /** Returns the body in chunks, or undefined if this `fetch` can only return it whole. */
-export function chunksOf(response: Response): AsyncIterable<Uint8Array> | undefined {
+export function readChunks(response: Response): AsyncIterable<Uint8Array> | undefined {
   const body = response.body as Body
   if (!body) return undefined
   // Without a reader, Node.js cancels the body when the garbage collector takes the response.
@@ -20,7 +20,7 @@ async function* read(reader: ReadableStreamDefaultReader<Uint8Array>): AsyncGene
 }
 
 /** Parses a JSON object. Returns an empty object for any other input. */
-export function objectIn(text: string): Readonly<Record<string, unknown>> {
+export function parseObject(text: string): Readonly<Record<string, unknown>> {
   try {
     const value: unknown = JSON.parse(text)
     if (isObject(value)) return value

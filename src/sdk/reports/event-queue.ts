@@ -46,7 +46,7 @@ export class EventQueue {
     if (this.#batches.length === 0) this.#close()
     const batch = this.#batches.shift()
     if (!batch) return undefined
-    this.#waitingCharacters -= sizeOf(batch)
+    this.#waitingCharacters -= measureEvents(batch)
     return { count: batch.count, text: `[${this.unpack(batch).join()}]` }
   }
 
@@ -54,7 +54,7 @@ export class EventQueue {
   add(value: TrackedEvent | EvaluationContext, before = '', after = ''): boolean {
     let text: string
     try {
-      text = before + jsonOf(value) + after
+      text = before + stringify(value) + after
     } catch {
       // JSON cannot represent a circular context.
       this.#onDropped(1)
@@ -80,18 +80,18 @@ export class EventQueue {
     this.#open = []
     this.#openCharacters = 0
     this.#batches.push(batch)
-    this.#waitingCharacters += sizeOf(batch)
+    this.#waitingCharacters += measureEvents(batch)
     while (this.#waitingCharacters > waitingCharactersMax) this.#onDropped(this.take()?.count ?? 0)
   }
 }
 
 /** Includes the numbers that `ExposureQueue` stores for each event. */
-function sizeOf({ text, count }: Events): number {
+function measureEvents({ text, count }: Events): number {
   return text.length + 8 * count
 }
 
 /** A replacer makes `JSON.stringify` ten times as slow, and only a `bigint` needs it. */
-function jsonOf(value: object): string {
+function stringify(value: object): string {
   try {
     return JSON.stringify(value)
   } catch {

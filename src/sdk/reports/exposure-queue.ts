@@ -26,23 +26,23 @@ export class ExposureQueue extends EventQueue {
   /** Returns true if a full report waits. */
   expose(exposure: Exposure, context: EvaluationContext): boolean {
     const text = `{"event":"${exposureEvent}","exposure":${JSON.stringify(exposure)},"context":`
-    const mark = this.#markOf(text)
+    const mark = this.#findMark(text)
     return mark === undefined ? this.add(context, text, '}') : this.add(context, '', `}${mark}`)
   }
 
   protected override pack(events: readonly string[]): PackedEvents {
-    return batchOf(events)
+    return packEvents(events)
   }
 
   protected override unpack(batch: PackedEvents): readonly string[] {
-    return eventsIn(batch).map((event) => {
+    return unpackEvents(batch).map((event) => {
       const beginning = this.#marked[event.charCodeAt(event.length - 1) - 1]
       return beginning === undefined ? event : beginning + event.slice(0, -1)
     })
   }
 
   /** Returns the character that is appended to an event as a shorthand for its prefix, if there is one. */
-  #markOf(beginning: string): string | undefined {
+  #findMark(beginning: string): string | undefined {
     const held = this.#marks.get(beginning)
     if (held !== undefined || this.#marked.length === marksMax) return held
     const mark = String.fromCharCode(this.#marked.push(beginning))
@@ -51,7 +51,7 @@ export class ExposureQueue extends EventQueue {
   }
 }
 
-function batchOf(events: readonly string[]): PackedEvents {
+function packEvents(events: readonly string[]): PackedEvents {
   const shared = new Uint32Array(2 * events.length)
   let before = ''
   const own = events.map((event, index) => {
@@ -67,7 +67,7 @@ function batchOf(events: readonly string[]): PackedEvents {
   return { count: events.length, text: own.join(separator), shared }
 }
 
-function eventsIn({ text, shared }: PackedEvents): readonly string[] {
+function unpackEvents({ text, shared }: PackedEvents): readonly string[] {
   let before = ''
   return text.split(separator).map((own, index) => {
     const [start = 0, end = 0] = shared.subarray(2 * index, 2 * index + 2)

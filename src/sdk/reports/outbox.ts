@@ -1,5 +1,5 @@
-import { type NodeApi, rejection, retryMsMax } from '../connection/node-api.ts'
-import { objectIn } from '../connection/response-body.ts'
+import { type NodeApi, retryMsMax, toResponseError } from '../connection/node-api.ts'
+import { parseObject } from '../connection/response-body.ts'
 import { FlagsClientError, toClientError } from '../errors.ts'
 
 /** A report as an object or as JSON. */
@@ -92,8 +92,8 @@ async function deliver(api: NodeApi, node: string, path: string, body: Report): 
 
 function send(api: NodeApi, node: string, path: string, body: Report): Promise<ReceivedResponse> {
   return api.ask(node, { path, body }, async (response) => {
-    if (response.status === 202) return objectIn(await response.text())
-    const rejected = await rejection(node, response)
+    if (response.status === 202) return parseObject(await response.text())
+    const rejected = await toResponseError(node, response)
     if ([400, 413, 422].includes(response.status)) return { rejected }
     throw rejected
   })

@@ -2,7 +2,7 @@ import { isHidden, onVisibility } from '../../base/hidden-tab.ts'
 import type { Evaluation, EvaluationContext } from '../../evaluation/model/model.ts'
 import { pause } from '../connection/idle-timeout.ts'
 import type { NodeApi } from '../connection/node-api.ts'
-import { released } from '../connection/release-process.ts'
+import { unrefTimer } from '../connection/release-process.ts'
 import { FlagsClientError } from '../errors.ts'
 import { EventQueue, type TrackedEvent } from './event-queue.ts'
 import type { ExposureQueue } from './exposure-queue.ts'
@@ -132,7 +132,7 @@ export class Reporter {
   #wait(): void {
     const { everyMs } = this.#deps
     const send = () => this.#send().then(() => this.#wait())
-    this.#timer = released(setTimeout(send, everyMs * (0.5 + Math.random() / 2)))
+    this.#timer = unrefTimer(setTimeout(send, everyMs * (0.5 + Math.random() / 2)))
   }
 
   /** Sends reports in sequence. With an `urgent` API, it tries all nodes without delay. Resolves with the failure. */

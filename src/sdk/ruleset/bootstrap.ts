@@ -52,12 +52,12 @@ function completed(flag: ShortFlag): ShortFlag {
   if (typeof flag?.key !== 'string') return flag
   const settings: readonly (Percentage | undefined)[] = [flag, ...Object.values(flag.environments ?? {})]
   // An empty percentage, as from a missing variable, would release the flag to all users. `findIssue` reports it.
-  if ([...misspelledIn(flag)].some(({ message }) => message === noPercentage))
+  if ([...findMisspellings(flag)].some(({ message }) => message === noPercentage))
     return { ...flag, variations: {}, enabled: flag.enabled ?? false }
   const isShort = settings.some((one) => (one?.rolloutPercentage ?? one?.rollout_percentage) !== undefined)
   // Earlier releases accept definitions with variations and any other property, which `findIssue` reports.
   if (flag.variations && !isShort) return flag
-  const issues = [...misspelledIn(flag)]
+  const issues = [...findMisspellings(flag)]
   const definition = toDefinition(flag.namespace ?? 'default', flag as FlagDocument, issues)
   const [issue] = issues
   if (issue) throw new Error(`The flag "${flag.key}" is invalid: ${issue.path} ${issue.message}.`)
@@ -100,7 +100,7 @@ const unknownProperty = 'is not a known property'
 const noPercentage = 'must be a number'
 
 /** Yields an issue for each property that evaluation would ignore or misread. */
-function* misspelledIn(definition: object, names: object = flagNames, at = ''): Generator<InputIssue> {
+function* findMisspellings(definition: object, names: object = flagNames, at = ''): Generator<InputIssue> {
   for (const [name, value] of Object.entries(definition)) {
     const path = at + name
     if (!(name in names || answered.has(name))) yield { path, message: unknownProperty }
@@ -110,7 +110,7 @@ function* misspelledIn(definition: object, names: object = flagNames, at = ''): 
       yield { path, message: noPercentage }
     if (name !== 'environments' || !isObject(value)) continue
     for (const [environment, own] of Object.entries(value))
-      if (isObject(own)) yield* misspelledIn(own, names, `environments.${environment}.`)
+      if (isObject(own)) yield* findMisspellings(own, names, `environments.${environment}.`)
   }
 }
 
@@ -120,11 +120,11 @@ export function findIssue(
   find: (key: string) => Pick<CompiledFlag, 'fault'> | undefined,
 ): FlagsClientError | undefined {
   // The rulesets of nodes have a root, and properties that no user writes.
-  const issuesIn = (definition: object, names?: object) =>
-    root === undefined ? [...misspelledIn(definition, names)] : []
+  const listIssues = (definition: object, names?: object) =>
+    root === undefined ? [...findMisspellings(definition, names)] : []
   for (const flag of flags) {
-    const misread = issuesIn(flag).filter(({ message }) => message !== unknownProperty)
-    const issue = issueOf(() => textOf(misread) || find(flag.key)?.fault)
+    const misread = listIssues(flag).filter(({ message }) => message !== unknownProperty)
+    const issue = catchIssue(() => formatIssues(misread) || find(flag.key)?.fault)
     if (issue) return new FlagsClientError('MALFORMED', `The flag "${flag.key}" is invalid: ${issue}.`)
   }
   for (const [kind, definitions, names] of [
@@ -132,17 +132,17 @@ export function findIssue(
     ['segment', segments, segmentNames],
   ] as const)
     for (const definition of definitions) {
-      const issue = textOf(issuesIn(definition, names))
+      const issue = formatIssues(listIssues(definition, names))
       if (issue) return new FlagsClientError('WARNING', `In the ${kind} "${definition.key}", ${issue}.`)
     }
   return undefined
 }
 
-function textOf(issues: Iterable<InputIssue>): string {
+function formatIssues(issues: Iterable<InputIssue>): string {
   return [...issues].map(({ path, message }) => `${path} ${message}`).join(', ')
 }
 
-function issueOf(read: () => string | undefined): string | undefined {
+function catchIssue(read: () => string | undefined): string | undefined {
   try {
     return read()
   } catch (error) {

@@ -61,7 +61,7 @@ export class CacheKeeper {
       const { reports, owner: writer, unverified = [], ...content } = JSON.parse((await cache.load()) ?? '{}')
       this.#unverified = [
         ...unverified,
-        ...(reports ? [{ owner: writer ?? owner, scope: scopeOf(content), reports }] : []),
+        ...(reports ? [{ owner: writer ?? owner, scope: identifyScope(content), reports }] : []),
       ]
       this.#adopt((saved) => saved.owner === owner)
       if ((writer ?? owner) !== owner) throw new Error('it was written for another environment, namespace or API key')
@@ -86,7 +86,7 @@ export class CacheKeeper {
     if (this.#isConfirmed) return
     this.#isConfirmed = true
     if (this.#owner === undefined || this.#unverified.length > 0) this.changed()
-    this.#adopt(({ scope }) => !!scope && scope === scopeOf(this.#deps.content()))
+    this.#adopt(({ scope }) => !!scope && scope === identifyScope(this.#deps.content()))
   }
 
   /** Passes saved reports to the reporter. Nodes know them by name, and count each once. */
@@ -142,6 +142,6 @@ export class CacheKeeper {
 }
 
 /** Identifies the namespace and environment that a node served. Remote results only have a digest, in their position. */
-function scopeOf({ served, position }: SavedContent = {}): string | undefined {
+function identifyScope({ served, position }: SavedContent = {}): string | undefined {
   return served ? JSON.stringify(served) : (position as string | undefined)?.split('~')[0]
 }

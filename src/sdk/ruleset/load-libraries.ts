@@ -22,7 +22,7 @@ const loaded = new Set<LibraryName>()
  * Returns the libraries that a ruleset needs and that are not loaded yet. Most rulesets need none. Ignores invalid
  * rules.
  */
-export function missingLibraries({ flags, segments = [] }: RulesetDocument): LibraryName[] {
+export function findMissingLibraries({ flags, segments = [] }: RulesetDocument): LibraryName[] {
   const needed = new Set<LibraryName>()
   for (const holder of [...flags, ...segments]) {
     try {

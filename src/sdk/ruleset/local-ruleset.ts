@@ -6,7 +6,7 @@ import type { Targeting } from '../../evaluation/model/model.ts'
 import { sameJson } from '../../evaluation/model/values/same-json.ts'
 import { isOlder } from '../../evaluation/model/version-order.ts'
 import { EnvironmentRules } from '../../evaluation/ruleset/environment-rules.ts'
-import { servingOnly } from './overrides.ts'
+import { forceVariation } from './overrides.ts'
 import { isChange, type RulesetDocument, type VersionedFlag, type VersionedSegment } from './ruleset-document.ts'
 
 /**
@@ -32,7 +32,7 @@ export class LocalRuleset {
       return segment && { register: { live: true, broken: '' }, segment }
     })
     this.#rules = new EnvironmentRules(environment, {
-      flag: (key) => this.#flagOf(key),
+      flag: (key) => this.#findFlag(key),
       keys: () => this.keys(),
       segment: (key) => this.#segments.get(key),
       segmentTest: (key) => this.#tests.find(key),
@@ -61,10 +61,10 @@ export class LocalRuleset {
     return variation !== undefined && Object.hasOwn(this.#flags.get(key)?.definition.variations ?? {}, variation)
   }
 
-  #flagOf(key: string): SentFlag | undefined {
+  #findFlag(key: string): SentFlag | undefined {
     const flag = this.#flags.get(key)
     if (!flag || !this.isForced(key)) return flag
-    return sourceOf(servingOnly(flag.definition, this.#overrides.get(key) ?? ''))
+    return toSentFlag(forceVariation(flag.definition, this.#overrides.get(key) ?? ''))
   }
 
   /** Sorted. */
@@ -83,7 +83,7 @@ export class LocalRuleset {
     for (const flag of document.flags) {
       const held = this.#flags.get(flag.key)?.definition ?? { version: document.ahead }
       if (isKnown(held, flag, document.ahead !== undefined)) continue
-      this.#flags.set(flag.key, sourceOf(flag))
+      this.#flags.set(flag.key, toSentFlag(flag))
       this.#flagChanged(flag.key, changed)
     }
     for (const key of removed.segments) if (this.#segments.delete(key)) this.#segmentChanged(key, changed)
@@ -168,6 +168,6 @@ interface SentFlag extends FlagSource {
   readonly definition: VersionedFlag
 }
 
-function sourceOf(definition: VersionedFlag): SentFlag {
+function toSentFlag(definition: VersionedFlag): SentFlag {
   return { definition, version: definition.version ?? '', explainUnusable: () => '', notice: '' }
 }
