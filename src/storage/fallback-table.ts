@@ -2,7 +2,7 @@ import type { DatabaseSync, StatementSync } from 'node:sqlite'
 import { parseRegisterKey } from '../base/register-keys.ts'
 import { readRegisterSchema } from '../base/register-schema.ts'
 import type { RegisterRecord } from '../crdt/register.ts'
-import { checksumOf } from './checksums.ts'
+import { checksumRecord } from './checksums.ts'
 
 /** Every release with this table can read values of this schema. */
 const commonSchema = 2
@@ -58,7 +58,7 @@ export class FallbackTable {
     if (held.value === null || readRegisterSchema(held.value) >= schema) return
     this.#keys.add(held.key)
     const insert = this.#prepare('INSERT OR REPLACE INTO fallback VALUES (?, ?, ?, ?, ?)')
-    insert.run(held.key, held.stamp, held.seen, held.value, checksumOf(held))
+    insert.run(held.key, held.stamp, held.seen, held.value, checksumRecord(held))
   }
 
   remove(key: string): void {
@@ -70,8 +70,8 @@ export class FallbackTable {
     return [...this.#keys].flatMap((key) => {
       const held = this.#held.get(key) as RegisterRecord | undefined
       const schema = held?.value ? readRegisterSchema(held.value) : 0
-      return this.#rowsOf(key).filter(
-        (row) => checksumOf(row) === row.checksum && readRegisterSchema(row.value) < schema,
+      return this.#readRows(key).filter(
+        (row) => checksumRecord(row) === row.checksum && readRegisterSchema(row.value) < schema,
       )
     })
   }
@@ -80,10 +80,10 @@ export class FallbackTable {
   #removeFrom(key: string, schema: number): void {
     if (!this.#keys.has(key)) return
     const remove = this.#prepare('DELETE FROM fallback WHERE key = ? AND stamp = ?')
-    for (const { stamp, value } of this.#rowsOf(key)) if (readRegisterSchema(value) >= schema) remove.run(key, stamp)
+    for (const { stamp, value } of this.#readRows(key)) if (readRegisterSchema(value) >= schema) remove.run(key, stamp)
   }
 
-  #rowsOf(key: string): FallbackRow[] {
+  #readRows(key: string): FallbackRow[] {
     // The table is STRICT, so its columns have the declared types.
     const rows: unknown = this.#prepare('SELECT * FROM fallback WHERE key = ? ORDER BY stamp').all(key)
     return rows as FallbackRow[]

@@ -1,7 +1,7 @@
 import type { DatabaseSync, StatementSync } from 'node:sqlite'
 import type { Stamp } from '../crdt/stamp.ts'
 import { type NodeId, noNotes, type ReplicaNotes } from '../replica/ports.ts'
-import { noteChecksumOf, timeChecksumOf } from './checksums.ts'
+import { checksumNotes, checksumTime } from './checksums.ts'
 import { newNodeId } from './new-node-id.ts'
 import type { Column } from './page-rows.ts'
 
@@ -36,7 +36,7 @@ export class NodeTable {
     const find = () => select.get() as unknown as readonly Column[] | undefined
     if (find() === undefined) {
       const id = newNodeId()
-      database.prepare("INSERT INTO node VALUES (1, ?, '', 0, ?)").run(id, noteChecksumOf(id, noNotes))
+      database.prepare("INSERT INTO node VALUES (1, ?, '', 0, ?)").run(id, checksumNotes(id, noNotes))
     }
     const columns = find() ?? []
     if (columns.length === 5) database.exec(addTime)
@@ -50,10 +50,10 @@ export class NodeTable {
 
   write({ id, notes }: NodeRow): void {
     const { issued, lastContactWallMs, wallMs, forgotAtWallMs } = notes
-    const checksum = noteChecksumOf(id, notes)
-    const timeChecksum = timeChecksumOf(checksum, wallMs)
+    const checksum = checksumNotes(id, notes)
+    const timeChecksum = checksumTime(checksum, wallMs)
     const horizon =
-      forgotAtWallMs === undefined ? [null, null] : [forgotAtWallMs, timeChecksumOf(timeChecksum, forgotAtWallMs)]
+      forgotAtWallMs === undefined ? [null, null] : [forgotAtWallMs, checksumTime(timeChecksum, forgotAtWallMs)]
     this.#update.run(id, issued, lastContactWallMs, checksum, wallMs, timeChecksum, ...horizon)
   }
 }
@@ -63,10 +63,10 @@ export function readNode(columns: readonly Column[]): NodeRow | null {
   const [, id, issued, lastContactWallMs, checksum, wallMs, timeChecksum, forgotAtWallMs, forgotAtChecksum] = columns
   if (typeof id !== 'string' || typeof issued !== 'string' || typeof lastContactWallMs !== 'number') return null
   const notes = { issued: issued as Stamp, lastContactWallMs }
-  if (noteChecksumOf(id, notes) !== checksum) return null
-  const isTimeKnown = typeof wallMs === 'number' && timeChecksumOf(checksum, wallMs) === timeChecksum
+  if (checksumNotes(id, notes) !== checksum) return null
+  const isTimeKnown = typeof wallMs === 'number' && checksumTime(checksum, wallMs) === timeChecksum
   if (!isTimeKnown) return { id, notes: { ...notes, wallMs: 0 } }
   const hasHorizon =
-    typeof forgotAtWallMs === 'number' && timeChecksumOf(timeChecksum, forgotAtWallMs) === forgotAtChecksum
+    typeof forgotAtWallMs === 'number' && checksumTime(timeChecksum, forgotAtWallMs) === forgotAtChecksum
   return { id, notes: { ...notes, wallMs, ...(hasHorizon && { forgotAtWallMs }) } }
 }

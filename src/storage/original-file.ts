@@ -24,7 +24,9 @@ export class OriginalFile {
       const content = await file.readFile()
       const nonce = content.subarray(0, nonceBytes)
       const tag = content.subarray(nonceBytes, nonceBytes + tagBytes)
-      const decipher = createDecipheriv(cipher, await keyOf(file), nonce, { authTagLength: tagBytes }).setAuthTag(tag)
+      const decipher = createDecipheriv(cipher, await deriveKey(file), nonce, { authTagLength: tagBytes }).setAuthTag(
+        tag,
+      )
       return decipher.update(content.subarray(nonceBytes + tagBytes), undefined, 'utf8') + decipher.final('utf8')
     } catch {
       return null
@@ -39,7 +41,7 @@ export class OriginalFile {
     const file = await open(path, 'w', 0o600)
     try {
       const nonce = randomBytes(nonceBytes)
-      const encipher = createCipheriv(cipher, await keyOf(file), nonce)
+      const encipher = createCipheriv(cipher, await deriveKey(file), nonce)
       const content = Buffer.concat([encipher.update(text, 'utf8'), encipher.final()])
       await file.writeFile(Buffer.concat([nonce, encipher.getAuthTag(), content]))
       await file.sync()
@@ -52,7 +54,7 @@ export class OriginalFile {
 }
 
 /** The creation time distinguishes files that reuse an inode number. */
-async function keyOf(file: FileHandle): Promise<Buffer> {
+async function deriveKey(file: FileHandle): Promise<Buffer> {
   const { ino, birthtimeNs } = await file.stat({ bigint: true })
   return createHash('sha256').update(`${ino} ${birthtimeNs}`).digest()
 }

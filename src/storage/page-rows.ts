@@ -39,7 +39,7 @@ const localBytesMin = Math.floor(((pageBytes - 12) * 32) / 255) - 23
 const rowBytesMax = 2 * 1024 * 1024
 
 /** Returns the kind of a page; null if it has no rows. */
-export function kindOf(file: PageFile, number: number): PageKind | null {
+export function readPageKind(file: PageFile, number: number): PageKind | null {
   const byte = file.page(number)[0] as PageKind
   return byte in pageKinds ? byte : null
 }
@@ -48,7 +48,7 @@ export function kindOf(file: PageFile, number: number): PageKind | null {
  * Returns the rows of any page except the first, whose header differs. If the page is inconsistent, it follows the
  * pointers beyond `count` up to the first invalid one, which can return deleted rows. Never throws.
  */
-export function rowsOf(file: PageFile, number: number, pageKind: PageKind): PageRows {
+export function readPageRows(file: PageFile, number: number, pageKind: PageKind): PageRows {
   const kind = pageKinds[pageKind]
   const page = file.page(number)
   const most = Math.floor((pageBytes - kind.headerBytes) / 2)
@@ -94,7 +94,7 @@ function rowAt(file: PageFile, page: Buffer, at: number, { tree, childBytes }: K
   if (bytes > rowBytesMax) throw new RangeError('longer than any row')
   if (bytes <= localBytesMax[tree]) {
     const localBytes = Math.max(4, next + bytes - at)
-    return { columns: columnsOf(part(page, next, bytes)), overflow: [], localBytes }
+    return { columns: parseColumns(part(page, next, bytes)), overflow: [], localBytes }
   }
   const wanted = localBytesMin + ((bytes - localBytesMin) % (pageBytes - 4))
   const local = wanted <= localBytesMax[tree] ? wanted : localBytesMin
@@ -108,20 +108,20 @@ function rowAt(file: PageFile, page: Buffer, at: number, { tree, childBytes }: K
     parts.push(part(rest, 4, Math.min(missing, pageBytes - 4)))
     following = rest.readUInt32BE(0)
   }
-  return { columns: columnsOf(Buffer.concat(parts)), overflow, localBytes: next + local + 4 - at }
+  return { columns: parseColumns(Buffer.concat(parts)), overflow, localBytes: next + local + 4 - at }
 }
 
 const decoder = new TextDecoder('utf-8', { fatal: true })
 
 /** Parses the record format: a header of types, then the values. */
-function columnsOf(payload: Buffer): Column[] {
+function parseColumns(payload: Buffer): Column[] {
   const [headerBytes, first] = varint(payload, 0)
   const columns: Column[] = []
   let valueAt = headerBytes
   for (let at = first; at < headerBytes; ) {
     const [type, next] = varint(payload, at)
     const bytes = bytesOfType(type)
-    columns.push(columnOf(type, part(payload, valueAt, bytes)))
+    columns.push(parseColumn(type, part(payload, valueAt, bytes)))
     valueAt += bytes
     at = next
   }
@@ -133,7 +133,7 @@ function bytesOfType(type: number): number {
   return [0, 1, 2, 3, 4, 6, 8, 8, 0, 0][type] ?? Number.NaN
 }
 
-function columnOf(type: number, bytes: Buffer): Column {
+function parseColumn(type: number, bytes: Buffer): Column {
   if (type === 0) return null
   if (type === 8 || type === 9) return type - 8
   if (type >= 12) return type % 2 === 1 ? decoder.decode(bytes) : new Uint8Array(bytes)

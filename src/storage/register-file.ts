@@ -3,7 +3,7 @@ import { backup, DatabaseSync, type StatementSync } from 'node:sqlite'
 import type { RegisterRecord } from '../crdt/register.ts'
 import { noStamp, type Stamp } from '../crdt/stamp.ts'
 import type { ReplicaNotes } from '../replica/ports.ts'
-import { checksumOf } from './checksums.ts'
+import { checksumRecord } from './checksums.ts'
 import { FallbackTable } from './fallback-table.ts'
 import { newNodeId } from './new-node-id.ts'
 import { type NodeRow, NodeTable } from './node-table.ts'
@@ -39,7 +39,7 @@ export const sqliteCodes = {
 } as const
 
 /** Returns the primary result code of an SQLite error, otherwise null. */
-export function sqliteCodeOf(error: unknown): number | null {
+export function readSqliteCode(error: unknown): number | null {
   return error instanceof Error && 'errcode' in error && typeof error.errcode === 'number' ? error.errcode & 0xff : null
 }
 
@@ -94,7 +94,7 @@ export class RegisterFile {
       this.#database.close()
       throw asCorruption(error)
     }
-    this.#identity = identityOf(path)
+    this.#identity = identifyFile(path)
     // Merges instead of replacing, because an older change from a peer can reach the disk after a local write.
     this.#upsert = this.#database.prepare(
       `INSERT INTO register VALUES (?, ?, ?, ?, ?) ON CONFLICT (key) DO UPDATE
@@ -128,7 +128,7 @@ export class RegisterFile {
   put(records: Iterable<RegisterRecord>): void {
     for (const record of records) {
       this.#fallbacks.beforePut(record)
-      this.#upsert.run(record.key, record.stamp, record.seen, record.value, checksumOf(record))
+      this.#upsert.run(record.key, record.stamp, record.seen, record.value, checksumRecord(record))
     }
   }
 
@@ -165,9 +165,9 @@ export class RegisterFile {
    * find the data.
    */
   isDisplaced(): boolean {
-    const logIdentity = identityOf(`${this.#path}-wal`)
+    const logIdentity = identifyFile(`${this.#path}-wal`)
     this.#logIdentity ??= logIdentity
-    return identityOf(this.#path) !== this.#identity || logIdentity !== this.#logIdentity
+    return identifyFile(this.#path) !== this.#identity || logIdentity !== this.#logIdentity
   }
 
   remove(keys: readonly string[]): void {
@@ -229,7 +229,7 @@ export function* readRegisters(database: DatabaseSync): Generator<RegisterRecord
       // The registers of a write share one string, to save memory.
       if (stamp !== lastStamp) lastStamp = stamp
       const record = { key, stamp: lastStamp, seen, value }
-      if (checksumOf(record) !== checksum) throw new CorruptFileError(`the register ${key} fails its checksum`)
+      if (checksumRecord(record) !== checksum) throw new CorruptFileError(`the register ${key} fails its checksum`)
       yield record
     }
   } catch (error) {
@@ -238,13 +238,13 @@ export function* readRegisters(database: DatabaseSync): Generator<RegisterRecord
 }
 
 /** Returns the identity of a file on its disk, or null if it does not exist. */
-function identityOf(path: string): string | null {
+function identifyFile(path: string): string | null {
   const stats = statSync(path, { bigint: true, throwIfNoEntry: false })
   return stats === undefined ? null : `${stats.dev}:${stats.ino}`
 }
 
 function asCorruption(error: unknown): unknown {
-  const code = sqliteCodeOf(error)
+  const code = readSqliteCode(error)
   const broken = code === sqliteCodes.corrupt || code === sqliteCodes.notADatabase
   return broken && error instanceof Error ? new CorruptFileError(error.message, { cause: error }) : error
 }

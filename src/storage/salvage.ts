@@ -1,9 +1,17 @@
 import type { RegisterRecord } from '../crdt/register.ts'
 import { isStamp, noStamp, type Stamp } from '../crdt/stamp.ts'
-import { checksumOf } from './checksums.ts'
+import { checksumRecord } from './checksums.ts'
 import { type NodeRow, readNode } from './node-table.ts'
 import { PageFile } from './page-file.ts'
-import { type Column, kindOf, type PageKind, type PageRow, pageKinds, rowsOf, type Tree } from './page-rows.ts'
+import {
+  type Column,
+  type PageKind,
+  type PageRow,
+  pageKinds,
+  readPageKind,
+  readPageRows,
+  type Tree,
+} from './page-rows.ts'
 import type { FileContent } from './register-file.ts'
 
 /** The readable content of a database file. */
@@ -54,7 +62,7 @@ class Reading {
     // The first page has only the schema.
     for (let number = 2; number <= this.#file.count; number++) {
       if (free.has(number)) continue
-      const kind = kindOf(this.#file, number)
+      const kind = readPageKind(this.#file, number)
       if (kind === null || this.#take(number, kind) === 0) unknown.push(number)
     }
     this.#tryAll(unknown)
@@ -75,7 +83,7 @@ class Reading {
 
   /** Returns the number of valid rows in the page. */
   #take(number: number, kind: PageKind, isKindSure = true): number {
-    const { tree, count, rows } = rowsOf(this.#file, number, kind)
+    const { tree, count, rows } = readPageRows(this.#file, number, kind)
     let taken = 0
     for (const [i, row] of rows.entries()) {
       if (row !== null && this.#takeRow(tree, row)) taken++
@@ -116,5 +124,5 @@ function readRegister([key, stamp, seen, value, checksum, ...more]: readonly Col
   if (typeof key !== 'string' || !isStamp(stamp) || (seen !== noStamp && !isStamp(seen)) || more.length > 0) return null
   if (value !== null && !(value instanceof Uint8Array)) return null
   const record = { key, stamp, seen: seen as Stamp, value }
-  return checksumOf(record) === checksum ? record : null
+  return checksumRecord(record) === checksum ? record : null
 }

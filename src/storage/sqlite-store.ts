@@ -6,7 +6,7 @@ import { endStep } from '../base/pauses/yield-every.ts'
 import type { RegisterRecord } from '../crdt/register.ts'
 import type { NodeId, RegisterStore, ReplicaNotes } from '../replica/ports.ts'
 import type { BackupOrigin, RestorePlan } from './backup.ts'
-import { temporaryPathIn } from './data-directory.ts'
+import { createTemporaryPath } from './data-directory.ts'
 import type { Loaded } from './loaded.ts'
 import type { Reply, Request, Step } from './protocol.ts'
 import { packRecords, unpackRecords } from './record-page.ts'
@@ -105,7 +105,7 @@ export class SqliteStore implements RegisterStore {
     if (this.#failure !== null) return this.#failure
     const lateMs = performance.now() - this.#committingSinceMs - diskStallMs
     const isStalled =
-      this.#committing.length > 0 && lateMs > 0 && lateMs > bytesOf(this.#committing) / diskBytesPerMsMin
+      this.#committing.length > 0 && lateMs > 0 && lateMs > measureWaiting(this.#committing) / diskBytesPerMsMin
     return isStalled ? `the disk has not responded for ${diskStallMs / 1000} s` : null
   }
 
@@ -120,7 +120,7 @@ export class SqliteStore implements RegisterStore {
 
   async #copy(origin: BackupOrigin): Promise<FileHandle> {
     if (this.#closing || this.#hasEnded) throw unavailable('the store is closed')
-    const path = temporaryPathIn(this.#directory)
+    const path = createTemporaryPath(this.#directory)
     const failure = await new Promise<string | null>((resolve) => {
       this.#onBackedUp = resolve
       this.#send({ type: 'backUp', path, origin })
@@ -193,7 +193,7 @@ export class SqliteStore implements RegisterStore {
     this.#committing = this.#waiting.splice(0, large < 0 ? commitStepsMax : Math.min(large || 1, commitStepsMax))
     this.#committingSinceMs = performance.now()
     if (large === 0) void this.#commitLarge(this.#committing)
-    else this.#send({ type: 'commit', steps: stepsOf(this.#committing.map(({ work }) => work)) })
+    else this.#send({ type: 'commit', steps: combineSteps(this.#committing.map(({ work }) => work)) })
   }
 
   /** Sends the records in parts, because packing tens of thousands of them would block evaluations. */
@@ -241,13 +241,13 @@ function nothing(): { readonly records: RegisterRecord[]; readonly hashes: numbe
   return { records: [], hashes: [] }
 }
 
-function bytesOf(waiting: readonly Waiting[]): number {
+function measureWaiting(waiting: readonly Waiting[]): number {
   const records = waiting.flatMap(({ work }) => (work.type === 'append' ? work.records : []))
   return records.reduce((sum, { value }) => sum + (value?.length ?? 0), 0)
 }
 
 /** Combines consecutive appends, because the transfer of a page costs more than the content of a write. */
-function stepsOf(works: readonly Work[]): Step[] {
+function combineSteps(works: readonly Work[]): Step[] {
   const steps: Step[] = []
   let records: RegisterRecord[] = []
   for (const [index, work] of works.entries()) {

@@ -10,7 +10,7 @@ import { newNodeId } from './new-node-id.ts'
 import type { NodeRow } from './node-table.ts'
 import type { Reply, Request, Step, StoreTask } from './protocol.ts'
 import { packRecords, type RecordPage, unpackRecords } from './record-page.ts'
-import { CorruptFileError, type FileContent, type RegisterFile, sqliteCodeOf, sqliteCodes } from './register-file.ts'
+import { CorruptFileError, type FileContent, type RegisterFile, readSqliteCode, sqliteCodes } from './register-file.ts'
 
 /** Interval to check that the files still exist and can be written when there are no writes. */
 const lookEveryMs = 1_000
@@ -34,7 +34,7 @@ export class StorageWorker {
     try {
       this.#serve(this.#openAndSend())
     } catch (error) {
-      this.#send({ type: 'refused', reason: reasonOf(error) })
+      this.#send({ type: 'refused', reason: describeError(error) })
       this.#port.close()
     }
   }
@@ -50,7 +50,7 @@ export class StorageWorker {
       try {
         file = this.#home.open()
         this.#sendPages(file.records())
-        this.#sendOpened({ ...file.node, fallbacks: file.fallbacks() }, reportOf(rescue))
+        this.#sendOpened({ ...file.node, fallbacks: file.fallbacks() }, buildRescueReport(rescue))
         file.markInUse()
         return file
       } catch (error) {
@@ -115,7 +115,7 @@ export class StorageWorker {
       looks++
       if (file === null && looks % looksPerAttempt === 0) file = this.#reopen()
       const failure =
-        file === null ? this.#unwritable : (this.#displacementOf(file) ?? this.#findFault(file, known !== null))
+        file === null ? this.#unwritable : (this.#describeDisplacement(file) ?? this.#findFault(file, known !== null))
       if (failure !== known) this.#send({ type: 'standing', failure })
       known = failure
     }
@@ -127,7 +127,8 @@ export class StorageWorker {
       if (request.type === 'commit') {
         const pages = coming
         coming = []
-        known = file === null ? this.#unwritable : (commit(file, pages, request.steps) ?? this.#displacementOf(file))
+        known =
+          file === null ? this.#unwritable : (commit(file, pages, request.steps) ?? this.#describeDisplacement(file))
         return this.#send({ type: 'committed', failure: known })
       }
       if (request.type === 'backUp') {
@@ -143,7 +144,8 @@ export class StorageWorker {
   }
 
   async #backUp(file: RegisterFile | null, path: string, origin: BackupOrigin): Promise<void> {
-    const failure = file === null ? this.#unwritable : await writeBackup(file, path, origin).then(() => null, reasonOf)
+    const failure =
+      file === null ? this.#unwritable : await writeBackup(file, path, origin).then(() => null, describeError)
     this.#send({ type: 'backedUp', failure })
   }
 
@@ -152,7 +154,7 @@ export class StorageWorker {
     try {
       return this.#home.open()
     } catch (error) {
-      this.#unwritable = reasonOf(error)
+      this.#unwritable = describeError(error)
       return null
     }
   }
@@ -165,11 +167,11 @@ export class StorageWorker {
       file.tryWrite()
       return null
     } catch (error) {
-      return reasonOf(error)
+      return describeError(error)
     }
   }
 
-  #displacementOf(file: RegisterFile): string | null {
+  #describeDisplacement(file: RegisterFile): string | null {
     if (!file.isDisplaced()) return null
     return `the database in ${this.#home.path} was deleted or replaced while the node was running; check that the peers have all flags, or export them, then restart the node`
   }
@@ -179,7 +181,7 @@ export class StorageWorker {
   }
 }
 
-function reportOf(rescue: Rescue | null): RescueReport | null {
+function buildRescueReport(rescue: Rescue | null): RescueReport | null {
   if (rescue === null) return null
   const { records, rowsLost, pagesLost, keysLost } = rescue.salvage
   return { moved: rescue.moved, recordsKept: records.length, rowsLost, pagesLost, keysLost }
@@ -202,12 +204,12 @@ function commit(file: RegisterFile, coming: readonly RecordPage[], steps: readon
     })
     return null
   } catch (error) {
-    return reasonOf(error)
+    return describeError(error)
   }
 }
 
-function reasonOf(error: unknown): string {
-  const code = sqliteCodeOf(error)
+function describeError(error: unknown): string {
+  const code = readSqliteCode(error)
   const message = error instanceof Error ? error.message : String(error)
   if (code === sqliteCodes.full || /^(ENOSPC|EDQUOT)\b/.test(message)) return 'the disk is full'
   if (code === sqliteCodes.readOnly) return `the disk can no longer be written (${message})`

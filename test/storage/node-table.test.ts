@@ -1,6 +1,6 @@
 import { DatabaseSync } from 'node:sqlite'
 import { expect, test } from 'vitest'
-import { noteChecksumOf } from '../../src/storage/checksums.ts'
+import { checksumNotes } from '../../src/storage/checksums.ts'
 import { NodeTable } from '../../src/storage/node-table.ts'
 import { migrate } from '../../src/storage/schema.ts'
 import { notesAt } from './records.ts'
@@ -17,7 +17,7 @@ test('the time in a file that an earlier release has written to is unknown until
   const { issued, lastContactWallMs } = notesAt(9)
   database
     .prepare('UPDATE node SET issued = ?, last_contact_wall_ms = ?, checksum = ?')
-    .run(issued, lastContactWallMs, noteChecksumOf(id, notesAt(9)))
+    .run(issued, lastContactWallMs, checksumNotes(id, notesAt(9)))
   expect(read()).toEqual({ id, notes: { issued, lastContactWallMs, wallMs: 0 } })
   database.prepare('UPDATE node SET last_contact_wall_ms = 1').run()
   expect(read()).toBeNull()

@@ -19,7 +19,7 @@ import type { Mesh } from '../../mesh/mesh.ts'
 import type { Collection } from '../../replica/ports.ts'
 import { encodeRestoreMarker } from '../../replica/restore-marker.ts'
 import { type Backup, type RestorePlan, restoredRecords, verifyBackup } from '../../storage/backup.ts'
-import { temporaryPathIn } from '../../storage/data-directory.ts'
+import { createTemporaryPath } from '../../storage/data-directory.ts'
 import { findMallocTrim } from '../../storage/freed-memory.ts'
 import type { SqliteStore } from '../../storage/sqlite-store.ts'
 import { suspendMissedRelease } from './suspend-missed-release.ts'
@@ -54,7 +54,7 @@ export class Restorer {
     const { rules, catalog, config } = this.#deps
     // Spares a live cluster the upload.
     if (catalog.ruleset.bytes() > 0 && !rules.get(restoreMarkerKey)) throw hasData('The cluster already has data.')
-    const path = temporaryPathIn(config.dataDir)
+    const path = createTemporaryPath(config.dataDir)
     try {
       await saveTo(path)
       const plan = await this.plan(await yieldEvery(verifyBackup(path, 'The file')), options)
