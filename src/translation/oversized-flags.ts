@@ -14,7 +14,7 @@ export function hasLongLists({ segments }: FlagSize): boolean {
  * Returns the flags that do not fit, which are the largest ones. All flags together have at most `translatedTextMax`
  * characters without their segments. Flags with long lists must also fit into `documentTextMax`.
  */
-export function oversizedFlags(
+export function findOversizedFlags(
   flags: Iterable<readonly [key: string, size: FlagSize]>,
   documentTextMax = Number.POSITIVE_INFINITY,
 ): readonly string[] {

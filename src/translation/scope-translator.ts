@@ -5,7 +5,7 @@ import type { Scope } from '../base/scope.ts'
 import type { SdkTranslator } from './sdk-format.ts'
 import { withValues } from './sorted-lists.ts'
 import { reasonAgainstChild } from './translate-closest.ts'
-import { digestOf, type Translated, TranslatedFlags, type TranslatedRuleset } from './translated-flags.ts'
+import { computeDigest, type Translated, TranslatedFlags, type TranslatedRuleset } from './translated-flags.ts'
 import type { Step, Translation } from './translation.ts'
 
 const tooLarge = 'it is one of the largest flags, and all flags together exceed the limit of the format'
@@ -126,7 +126,7 @@ export class ScopeTranslator<Item> {
     if (sent || next) edits.items.set(key, next?.item)
     if (sent?.digest !== next?.digest) edits.replaced.set(key, this.#last.items.get(key))
     this.#digest += (next?.digest ?? 0n) - (sent?.digest ?? 0n)
-    const texts = next?.item === undefined ? undefined : this.#format.segmentsOf?.(next.item)
+    const texts = next?.item === undefined ? undefined : this.#format.getSegments?.(next.item)
     for (const [name, text] of texts ?? []) this.#useSegment(name, text, edits)
     for (const [name] of sent?.segments ?? []) this.#releaseSegment(name, edits)
   }
@@ -135,7 +135,7 @@ export class ScopeTranslator<Item> {
     const segment = this.#segments.getOrInsert(name, { text: '', digest: 0n, users: 0 })
     segment.users++
     if (segment.text === text) return
-    const digest = digestOf(`segment ${name}`, text)
+    const digest = computeDigest(`segment ${name}`, text)
     this.#digest += digest - segment.digest
     Object.assign(segment, { text, digest })
     segmentKeys.add(name)
@@ -153,8 +153,8 @@ export class ScopeTranslator<Item> {
     const last = this.#last
     const identity = this.#identity()
     if (identity.state === last.state) return missing === last.missing ? last : { ...last, missing }
-    const textOf = (key: string) => this.#segments.get(key)?.text
-    const changed = [...segmentKeys].filter((key) => textOf(key) !== last.segments.get(key))
+    const findSegmentText = (key: string) => this.#segments.get(key)?.text
+    const changed = [...segmentKeys].filter((key) => findSegmentText(key) !== last.segments.get(key))
     const step: Step<Item> = {
       from: last.state,
       items: replaced,
@@ -163,7 +163,7 @@ export class ScopeTranslator<Item> {
     return {
       ...identity,
       items: withValues(last.items, items),
-      segments: withValues(last.segments, new Map(changed.map((key) => [key, textOf(key)]))),
+      segments: withValues(last.segments, new Map(changed.map((key) => [key, findSegmentText(key)]))),
       missing,
       steps: [step, ...last.steps].slice(0, translationsKeptMax),
     }

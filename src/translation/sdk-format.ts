@@ -21,13 +21,13 @@ export interface SdkTranslator<Item> {
   /** Like `translate`, but contexts without a user ID may get the caller's default. For formats that require one. */
   translateForKnownUsers?(flag: Flag, scope: Scope, source: TranslationSource): Item | string
   /** Returns what SDKs receive of an item, without its segments. */
-  textOf(item: Item): string
+  serialize(item: Item): string
   /** Returns the characters that SDKs receive of an item, if responses expand its text. Default: its length. */
   measure?(item: Item): number
   /** Default: none. */
-  segmentsOf?(item: Item): SegmentTexts
+  getSegments?(item: Item): SegmentTexts
   /** Returns the flags without which SDKs evaluate this one incorrectly. Default: none. */
-  parentsOf?(item: Item): readonly string[]
+  listParents?(item: Item): readonly string[]
 }
 
 /** The flags and segments that a flag can refer to. */

@@ -24,7 +24,7 @@ export function sdkWarnings(
   result: Existing,
   former: FlagDefinition = flag,
 ): readonly Warning[] {
-  return [...connected].flatMap(([environment, sdks]) => warningOf(flag, environment, sdks, result, former))
+  return [...connected].flatMap(([environment, sdks]) => buildWarning(flag, environment, sdks, result, former))
 }
 
 /** Warns that SDKs lose flags because a write changes a flag or segment on which these depend. */
@@ -75,7 +75,7 @@ function* lossesAmong(
 }
 
 /** Returns one warning for all SDKs of an environment, because a rollout has only one algorithm. */
-function warningOf(
+function buildWarning(
   flag: FlagDefinition,
   environment: string,
   connected: readonly Sdks[],
@@ -101,7 +101,7 @@ function warningOf(
     algorithm !== undefined
       ? `To fix this, use the algorithm "${algorithm}", which rebuckets users. ${settingAdvice(flag, first)}`
       : isConflict
-        ? `No bucketing algorithm works for the ${serversOf(connected)} SDKs at once.`
+        ? `No bucketing algorithm works for the ${formatServers(connected)} SDKs at once.`
         : `This is because ${mismatch.reason}.`
   // Responses omit the warnings that a flag already had, so this one must differ when it takes effect.
   const isOnNow = (one: FlagDefinition) => resolveDefaultResult(one, environment, nodeTime.wallMs()).enabled
@@ -129,7 +129,7 @@ function lossText(
   environment: string,
   { isOmitted, fallback }: Mismatch,
 ): string {
-  const start = `Services that use ${serversOf(sdks)} SDKs will not receive ${flags} in ${environment}`
+  const start = `Services that use ${formatServers(sdks)} SDKs will not receive ${flags} in ${environment}`
   if (isOmitted) return `${start}, and will use the default in their code.`
   const served = fallback === undefined ? 'the default in their code to some' : `"${fallback}" to some or all`
   return `${start} exactly as configured, and will serve ${served} users instead.`
@@ -140,7 +140,7 @@ function settingAdvice({ namespace }: FlagDefinition, { algorithms: [algorithm] 
   return `To select it for all new percentages, run: flags-mesh default-algorithm ${algorithm}${place}`
 }
 
-function serversOf(sdks: readonly Sdks[]): string {
+function formatServers(sdks: readonly Sdks[]): string {
   return [...new Set(sdks.map(({ server }) => server))].join(' and ')
 }
 

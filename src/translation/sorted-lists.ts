@@ -16,7 +16,7 @@ export function findSorted<T extends Keyed>(list: readonly T[], key: string): T 
 }
 
 /** Returns the keys whose entries differ between two sorted lists. */
-export function changedKeys(before: readonly Keyed[], after: readonly Keyed[]): readonly string[] {
+export function findChangedKeys(before: readonly Keyed[], after: readonly Keyed[]): readonly string[] {
   const keys: string[] = []
   if (before === after) return keys
   for (let i = 0, j = 0; i < before.length || j < after.length; ) {

@@ -15,7 +15,7 @@ export interface Mismatch {
   readonly isOmitted?: boolean
 }
 
-export interface Closest<Item> {
+export interface ClosestTranslation<Item> {
   readonly item: Item
   /** Undefined if the translation is exact. */
   readonly mismatch?: Mismatch
@@ -37,7 +37,7 @@ export function translateClosest<Item>(
   root: Flag,
   scope: Scope,
   source: TranslationSource,
-): Closest<Item> | string {
+): ClosestTranslation<Item> | string {
   const parentMismatches = new Map<string, Mismatch | undefined>()
 
   function findParentMismatch(key: string): Mismatch | undefined {
@@ -51,10 +51,10 @@ export function translateClosest<Item>(
     return parentMismatches.get(key)
   }
 
-  function translateWithParents(flag: Flag): Closest<Item> | string {
+  function translateWithParents(flag: Flag): ClosestTranslation<Item> | string {
     const closest = translateAlone(format, flag, scope, source)
     if (typeof closest === 'string') return closest
-    const parent = format.parentsOf?.(closest.item).find(findParentMismatch)
+    const parent = format.listParents?.(closest.item).find(findParentMismatch)
     if (parent === undefined) return closest
     const current = resolveSettings(flag, scope.environment, source.nowMs)
     const fallback = findFallback(current)
@@ -77,7 +77,7 @@ function translateAlone<Item>(
   flag: Flag,
   scope: Scope,
   source: TranslationSource,
-): Closest<Item> | string {
+): ClosestTranslation<Item> | string {
   const exact = format.translate(flag, scope, source)
   if (typeof exact !== 'string') return { item: exact }
   const current = resolveSettings(flag, scope.environment, source.nowMs)

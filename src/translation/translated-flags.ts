@@ -10,10 +10,10 @@ import type { Flag, Segment } from '../evaluation/model/model.ts'
 import { collectFlagReferences, collectSegmentReferences, findReachable } from '../evaluation/model/references.ts'
 import type { Ruleset } from '../evaluation/ruleset/ruleset.ts'
 import { findUsedSegments } from '../formats/export-source.ts'
-import { type FlagSize, hasLongLists, oversizedFlags } from './oversized-flags.ts'
+import { type FlagSize, findOversizedFlags, hasLongLists } from './oversized-flags.ts'
 import type { SdkTranslator, TranslationSource } from './sdk-format.ts'
-import { changedKeys, findSorted } from './sorted-lists.ts'
-import { type Closest, type Mismatch, translateClosest } from './translate-closest.ts'
+import { findChangedKeys, findSorted } from './sorted-lists.ts'
+import { type ClosestTranslation, type Mismatch, translateClosest } from './translate-closest.ts'
 
 export type TranslatedRuleset = Pick<Ruleset, 'compileSegments' | 'environment' | 'findFault' | 'flags' | 'segments'>
 
@@ -35,7 +35,7 @@ const segmentUses = 'segment uses'
 const noSizes: FlagSize['segments'] = []
 
 /** Returns 128 bits of a hash. The sum of such digests identifies a set. */
-export function digestOf(name: string, text: string): bigint {
+export function computeDigest(name: string, text: string): bigint {
   return BigInt(`0x${hash('sha256', `${name}\n${text}`).slice(0, 32)}`)
 }
 
@@ -118,8 +118,8 @@ export class TranslatedFlags<Item> {
     const { namespace } = this.#scope
     const flags = this.#ruleset.flags(namespace)
     const segments = this.#ruleset.segments(namespace)
-    const ofFlags = changedKeys(this.#flags, flags)
-    const ofSegments = changedKeys(this.#segments, segments)
+    const ofFlags = findChangedKeys(this.#flags, flags)
+    const ofSegments = findChangedKeys(this.#segments, segments)
     const names = [...ofFlags.map((key) => `flag ${key}`), ...ofSegments.map((key) => `segment ${key}`)]
     if (ofSegments.some((key) => !findSorted(this.#segments, key) || !findSorted(segments, key))) {
       this.#segmentKeys = segments.map(({ key }) => key)
@@ -144,11 +144,11 @@ export class TranslatedFlags<Item> {
     for (const index of [this.results, this.parents, this.#dueMs, this.#invalid, this.#withLongLists]) index.delete(key)
     const flag = findSorted(this.#flags, key)
     if (!flag) return undefined
-    const source = this.#sourceFor(key)
+    const source = this.#createTrackingSource(key)
     this.#noteSchedule(key, flag, source.nowMs)
     const fault = this.#format.omitsInvalid ? this.#findFault(flag, source) : ''
     if (fault !== '') this.#invalid.add(key)
-    const item = fault === '' ? this.#itemOf(flag, source) : `it is invalid: ${fault}`
+    const item = fault === '' ? this.#translateFlag(flag, source) : `it is invalid: ${fault}`
     this.results.set(key, typeof item === 'string' ? item : this.#measure(key, item))
     return this.translated(key)
   }
@@ -157,7 +157,7 @@ export class TranslatedFlags<Item> {
    * A former key becomes a copy of its flag if the format cannot refer to the variations of another flag, or cannot
    * express that flag under its new key.
    */
-  #itemOf(flag: Flag, source: TranslationSource): Closest<Item> | string {
+  #translateFlag(flag: Flag, source: TranslationSource): ClosestTranslation<Item> | string {
     const current = findRenameTarget(flag) === undefined ? flag.key : resolveCurrentKey(flag.key, source.flag)
     const renamed = current === flag.key ? undefined : (source.flag(current) as Flag)
     const isExact = (one: Flag) => typeof this.#format.translate(one, this.#scope, source) !== 'string'
@@ -171,13 +171,13 @@ export class TranslatedFlags<Item> {
     if (next) this.#dueMs.set(key, Math.min(next.atMs, this.#dueMs.get(key) ?? next.atMs))
   }
 
-  #measure(key: string, { item, mismatch }: Closest<Item>): Translated<Item> {
-    const text = this.#format.textOf(item)
-    const texts = this.#format.segmentsOf?.(item)
+  #measure(key: string, { item, mismatch }: ClosestTranslation<Item>): Translated<Item> {
+    const text = this.#format.serialize(item)
+    const texts = this.#format.getSegments?.(item)
     const segments = texts?.size ? Array.from(texts, ([name, { length }]) => [name, length] as const) : noSizes
     const own = this.#format.measure?.(item) ?? text.length
-    const made = { item, mismatch, own, segments, digest: digestOf(`flag ${key}`, text) }
-    const parents = this.#format.parentsOf?.(item) ?? []
+    const made = { item, mismatch, own, segments, digest: computeDigest(`flag ${key}`, text) }
+    const parents = this.#format.listParents?.(item) ?? []
     if (parents.length > 0) this.parents.set(key, parents)
     if (hasLongLists(made)) this.#withLongLists.add(key)
     this.#characters += made.own
@@ -189,11 +189,11 @@ export class TranslatedFlags<Item> {
     const mayExceed = documentTextMax !== undefined && this.#withLongLists.size > 0
     if (!mayExceed && this.#characters <= translatedTextMax) return new Set()
     const sizes = [...this.results].flatMap(([key, made]) => (typeof made === 'string' ? [] : [[key, made] as const]))
-    return new Set(oversizedFlags(sizes, documentTextMax))
+    return new Set(findOversizedFlags(sizes, documentTextMax))
   }
 
   /** Returns the definitions, and records which of them the flag reads. */
-  #sourceFor(dependent: string): TranslationSource {
+  #createTrackingSource(dependent: string): TranslationSource {
     const noted = <T>(name: string, found: T): T => {
       this.#dependents.getOrInsertComputed(name, () => new Set()).add(dependent)
       return found

@@ -101,7 +101,7 @@ export class TranslationCache<Item> {
       },
     )
     if (typeof closest === 'string') return { reason: closest, isOmitted: true }
-    const parent = this.#format.parentsOf?.(closest.item).find((name) => {
+    const parent = this.#format.listParents?.(closest.item).find((name) => {
       const found = definitions.flag(namespace, name)
       return found && this.findMismatch(found, environment, definitions)?.isOmitted
     })
@@ -124,16 +124,16 @@ export class TranslationCache<Item> {
   }
 
   #dropUnused(newest: string): void {
-    const costOf = ({ translator }: Cached<Item>) => translator.size + flagsPerScope
-    let flags = this.#scopes.values().reduce((sum, cached) => sum + costOf(cached), 0)
+    const estimateCost = ({ translator }: Cached<Item>) => translator.size + flagsPerScope
+    let flags = this.#scopes.values().reduce((sum, cached) => sum + estimateCost(cached), 0)
     if (flags <= this.#flagsMax) return
     const followed = new Set(Array.from(this.#followed, (scope) => this.#resolve(scope).name))
-    for (const [name, cached] of this.#scopes) if (followed.has(name)) flags -= costOf(cached)
+    for (const [name, cached] of this.#scopes) if (followed.has(name)) flags -= estimateCost(cached)
     for (const [name, cached] of this.#scopes) {
       if (flags <= this.#flagsMax) return
       if (followed.has(name) || name === newest) continue
       this.#scopes.delete(name)
-      flags -= costOf(cached)
+      flags -= estimateCost(cached)
     }
   }
 }

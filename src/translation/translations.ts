@@ -19,7 +19,7 @@ export function createTranslations(
   flagsMax: number,
 ): Translations {
   const caches = new Map<object, TranslationCache<unknown>>()
-  const hintsOf = (cache: TranslationCache<unknown>, isInView: (scope: Scope) => boolean) =>
+  const listHints = (cache: TranslationCache<unknown>, isInView: (scope: Scope) => boolean) =>
     cache
       .oversized()
       .filter(isInView)
@@ -34,6 +34,6 @@ export function createTranslations(
         format,
         () => new TranslationCache<unknown>(format, ruleset, flagsMax),
       ) as TranslationCache<Item>,
-    hints: (isInView) => [...new Set([...caches.values()].flatMap((cache) => hintsOf(cache, isInView)))],
+    hints: (isInView) => [...new Set([...caches.values()].flatMap((cache) => listHints(cache, isInView)))],
   }
 }

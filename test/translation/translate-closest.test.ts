@@ -19,7 +19,7 @@ test.each(formats)('an approximation for $server gives every user their own vari
   // Returns the definition that the format accepts, so that the node's evaluator can run it.
   const recorder: SdkTranslator<Flag> = {
     server: format.server,
-    textOf: () => '',
+    serialize: () => '',
     translate(flag, ...rest) {
       const item = format.translate(flag, ...rest)
       return typeof item === 'string' ? item : flag

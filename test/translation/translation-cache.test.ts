@@ -21,7 +21,7 @@ test('a version that cannot be translated does not prevent later ones', async ()
       if (name === 'broken') throw new Error('broken')
       return { key }
     },
-    textOf: JSON.stringify,
+    serialize: JSON.stringify,
   }
   const cache = new TranslationCache(format, catalog.ruleset)
   const scope = { namespace: 'default', environment: 'default' }

@@ -30,7 +30,7 @@ interface ManifestFlag {
 const manifest: SdkTranslator<ManifestFlag> = {
   server: 'the OpenFeature CLI',
   translate: (flag, { environment }) => manifestFlag(flag, environment),
-  textOf: (item) => JSON.stringify(item),
+  serialize: (item) => JSON.stringify(item),
 }
 
 /** Returns the entry of a flag, or the reason why the generated code could not have a type or a default for it. */

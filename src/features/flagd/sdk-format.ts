@@ -11,8 +11,8 @@ export const flagdFormat: SdkFormat<ExportedFlagd> = {
   omitsInvalid: true,
   documentTextMax: messageTextMax,
   translate: exportFlagd,
-  textOf: ({ flag }) => JSON.stringify(flag),
-  segmentsOf: ({ evaluators }) =>
+  serialize: ({ flag }) => JSON.stringify(flag),
+  getSegments: ({ evaluators }) =>
     new Map(Object.entries(evaluators).map(([name, condition]) => [name, conditionText(condition)])),
 }
 

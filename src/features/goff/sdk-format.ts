@@ -10,5 +10,5 @@ export const goffFormat: SdkFormat<GoffFlag> = {
   omitsInvalid: true,
   translate: exportGoff,
   translateForKnownUsers: (flag, scope, source) => exportGoff(flag, scope, source, { ignoresKeyless: true }),
-  textOf: (flag) => JSON.stringify(flag),
+  serialize: (flag) => JSON.stringify(flag),
 }

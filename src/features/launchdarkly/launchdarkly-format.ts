@@ -44,7 +44,7 @@ export const launchDarklyFormat: SdkFormat<ServerFlag> = {
       parents: exported.prerequisites.map(({ key }) => key),
     }
   },
-  textOf: ({ text }) => text,
-  segmentsOf: ({ segments }) => segments,
-  parentsOf: ({ parents }) => parents,
+  serialize: ({ text }) => text,
+  getSegments: ({ segments }) => segments,
+  listParents: ({ parents }) => parents,
 }

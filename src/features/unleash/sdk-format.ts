@@ -23,9 +23,9 @@ export const unleashFormat: SdkFormat<ServerFeature> = {
     const lists = new SharedLists(source.segmentKeys)
     return toServerFeature(exportFeature(flag, scope, source, lists), lists.used)
   },
-  textOf: ({ text }) => text,
-  segmentsOf: ({ segments }) => segments,
-  parentsOf: ({ parents = [] }) => parents,
+  serialize: ({ text }) => text,
+  getSegments: ({ segments }) => segments,
+  listParents: ({ parents = [] }) => parents,
 }
 
 /**
@@ -42,7 +42,7 @@ export const inlineUnleashFormat: SdkFormat<ServerFeature> = {
     return { ...shared, inline: { feature, characters: shared.text.length + lists.copiedCharacters } }
   },
   // The prefix gives the two formats different entity tags.
-  textOf: ({ text, inline }) => (inline ? `inline ${text}` : text),
+  serialize: ({ text, inline }) => (inline ? `inline ${text}` : text),
   measure: measureFeature,
 }
 

@@ -8,7 +8,7 @@ import { launchDarklyFormat } from '../../../src/features/launchdarkly/launchdar
 import { serverFrameSince } from '../../../src/features/launchdarkly/server-events.ts'
 import { frameSince } from '../../../src/features/unleash/feature-events.ts'
 import { unleashFormat } from '../../../src/features/unleash/sdk-format.ts'
-import { oversizedFlags } from '../../../src/translation/oversized-flags.ts'
+import { findOversizedFlags } from '../../../src/translation/oversized-flags.ts'
 import { TranslationCache } from '../../../src/translation/translation-cache.ts'
 import { createUnleashClient } from '../../conformance/unleash/unleash-twin.ts'
 import { createMemoryCatalog } from '../../support/in-memory/catalog.ts'
@@ -88,7 +88,7 @@ test('a stream of Unleash receives a changed list without its flags, and loses i
 
 test('the largest flags are omitted if all flags together are too large', () => {
   const sizes = { a: 0.6 * translatedTextMax, b: 0.5 * translatedTextMax, z: 100 }
-  expect(oversizedFlags(Object.entries(sizes).map(([key, own]) => [key, { own, segments: [] }]))).toEqual(['a'])
+  expect(findOversizedFlags(Object.entries(sizes).map(([key, own]) => [key, { own, segments: [] }]))).toEqual(['a'])
 })
 
 test('flagd receives long lists once while they fit into a message, and a hint names the others', async () => {
