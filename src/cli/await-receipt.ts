@@ -9,7 +9,7 @@ import { CommandError, RejectedError } from './command-error.ts'
 import { buildApiPath, reportTimeoutMs } from './connection/api-client.ts'
 import { readDeclaredEnvironments } from './connection/read-environments.ts'
 import type { Session } from './connection/session.ts'
-import { formatAgo } from './output/ago.ts'
+import { formatAgo } from './output/format-ago.ts'
 
 type Receipt = ApiResponse<'reach'>
 type ClientList = NonNullable<Receipt['lost' | 'withoutEnvironment']>

@@ -1,4 +1,4 @@
-import { unquote } from './unquoted.ts'
+import { unquote } from './unquote.ts'
 
 /** True if the OpenTelemetry variables name a collector and do not disable the signal. */
 export function wantsExport(env: NodeJS.ProcessEnv, signal: 'TRACES' | 'LOGS'): boolean {

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { parseArgs } from 'node:util'
 import { decodeText } from '../base/text/decode-text.ts'
-import { unquote } from './unquoted.ts'
+import { unquote } from './unquote.ts'
 
 /** Invalid usage. The program prints this message and exits with code 2. The message never contains secrets. */
 export class UsageError extends Error {}

@@ -5,7 +5,7 @@ import { resolve } from 'node:path'
 import { type Endpoint, parseAddress } from '../mesh/transport/address.ts'
 import { isName } from '../mesh/transport/fields.ts'
 import { type Keyring, parseKeyring } from '../mesh/transport/keyring.ts'
-import { unquote } from './unquoted.ts'
+import { unquote } from './unquote.ts'
 
 // The functions of this file parse the text of a setting, and return null if it is invalid.
 

@@ -14,10 +14,10 @@ import type {
 import { bucketsCount } from '../evaluation/model/names.ts'
 import { resolveWeights } from '../evaluation/model/served.ts'
 import { sameJson } from '../evaluation/model/values/same-json.ts'
+import { assembleSegment, expandSegment } from './assemble-segment.ts'
 import type { ExportSource } from './export-source.ts'
 import { allOf, always, anyOf, never } from './join-conditions.ts'
 import { overrideCases, overrideLevels } from './override-cases.ts'
-import { assembleSegment, expandSegment } from './whole-segment.ts'
 
 /** Returns why a format cannot express the flag with this targeting, or undefined if it can. */
 type FindProblem = (targeting: Targeting) => string | undefined

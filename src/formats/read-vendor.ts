@@ -4,9 +4,9 @@ import type { DocumentFormat } from '../base/document-formats.ts'
 import { createDocumentError, FlagsError, type InputIssue } from '../base/errors.ts'
 import { jsonDepthMax } from '../base/limits.ts'
 import type { FileCoverage } from '../evaluation/model/flag-properties.ts'
-import { toShapeIssues } from '../evaluation/model/values/shape-issues.ts'
+import { toShapeIssues } from '../evaluation/model/values/to-shape-issues.ts'
 import { listIllFormedParts } from '../evaluation/model/values/well-formed.ts'
-import { describeDroppedProperties } from './dropped-properties.ts'
+import { describeDroppedProperties } from './describe-dropped-properties.ts'
 
 /** A translated flag or segment, not yet validated. */
 export interface Translated {

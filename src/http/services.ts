@@ -23,7 +23,7 @@ import type { Callers } from './access/callers.ts'
 import type { Freshness } from './evaluation/freshness.ts'
 import type { Claim, ReportedSequences } from './evaluation/repeated-reports.ts'
 import type { Updates } from './follow/updates.ts'
-import type { NodeHeaders } from './neighbours.ts'
+import type { NodeHeaders } from './neighbors.ts'
 import type { CollectedRoute } from './openapi/route-collector.ts'
 import type { EventSink, NodeView } from './ports.ts'
 import type { CorsHeaders } from './server/allow-browsers.ts'
@@ -157,7 +157,7 @@ export interface RouteServices extends NodeApi {
   readonly reports: ReportedSequences
 
   readonly freshness: Freshness
-  /** See neighbours.ts. */
+  /** See neighbors.ts. */
   readonly nodes: () => NodeHeaders
   readonly recent: RecentChanges
   readonly changes: ChangeRounds

@@ -2,8 +2,8 @@ import { Assignments } from './assignments.ts'
 import { checksum } from './checksum.ts'
 import type { Scope } from './connection/node-api.ts'
 import type { Settings } from './options.ts'
-import { withStoredAssignments } from './remembering.ts'
 import { type CacheDeps, CacheKeeper, type SavedContent } from './ruleset/cache-keeper.ts'
+import { withStoredAssignments } from './with-stored-assignments.ts'
 
 interface Storages {
   readonly assignments: Assignments | undefined

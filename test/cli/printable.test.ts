@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { warningLines } from '../../src/cli/output/warnings-of.ts'
+import { warningLines } from '../../src/cli/output/format-write-warnings.ts'
 import { createNodeToAsk } from './mesh-to-ask.ts'
 
 test('text of users stays one visible line in messages, errors and warnings', async () => {

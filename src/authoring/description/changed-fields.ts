@@ -1,7 +1,7 @@
 import { isObject } from '../../base/is-object.ts'
 import { sameJson } from '../../evaluation/model/values/same-json.ts'
 import type { ChangedPart } from '../edits/parts.ts'
-import { formatValue } from './value-text.ts'
+import { formatValue } from './format-value.ts'
 
 /**
  * Returns every field in which two JSON values differ, with a path such as `.retry.delays[2]`, or '' for the whole

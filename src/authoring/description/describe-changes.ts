@@ -14,7 +14,7 @@ import { diffParts, parsePartPath, splitIntoParts } from '../edits/parts.ts'
 import { listChangedFields } from './changed-fields.ts'
 import { experimentLines, serveLines, type TimeText } from './definition-text.ts'
 import { describeCondition, describeRule, joinPieces } from './describe-rule.ts'
-import { formatName, formatValue } from './value-text.ts'
+import { formatName, formatValue } from './format-value.ts'
 
 /** A changed setting. Its lines contain everything that differs, so that people can approve what they read. */
 export interface ChangedSetting {

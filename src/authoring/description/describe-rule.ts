@@ -4,9 +4,9 @@ import { toSharedKey } from '../../evaluation/model/override-keys.ts'
 import { resolveWeights } from '../../evaluation/model/served.ts'
 import type { TimeText } from './definition-text.ts'
 import { describeBucketing, describeOtherProperties, serveLines } from './definition-text.ts'
+import { formatName, formatValue } from './format-value.ts'
 import { operatorWords } from './operator-words.ts'
 import { describeSubjects, formatPercent } from './settings-text.ts'
-import { formatName, formatValue } from './value-text.ts'
 import { capitalize, pluralize } from './words.ts'
 
 /** A part of a sentence. The dashboard highlights everything except plain words. */

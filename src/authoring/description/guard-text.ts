@@ -1,5 +1,5 @@
 import type { Guard, MetricGuard } from '../../evaluation/model/model.ts'
-import { formatName } from './value-text.ts'
+import { formatName } from './format-value.ts'
 
 /** Describes a guard: `pause if error events increase by more than 20%`. */
 export function describeGuard(guard: Guard | MetricGuard): string {

@@ -5,7 +5,7 @@ import { listPendingSteps } from '../../evaluation/model/pending-steps.ts'
 import { findDefaultRollout, listStepTimes, resolveDefaultResult } from '../../evaluation/model/served.ts'
 import { toPercent } from '../../evaluation/model/values/percentage.ts'
 import type { TimeText } from './definition-text.ts'
-import { describeWait } from './wait-text.ts'
+import { describeWait } from './describe-wait.ts'
 import { pluralize } from './words.ts'
 
 /** Maximum characters of a value in a summary. Longer ones have only the name of their variation. */

@@ -14,10 +14,10 @@ import { splitIntoParts } from '../edits/parts.ts'
 import { listMetricGuards } from '../releases/metric-guards.ts'
 import { describeWaitingSteps, describeWeights, serveLines, type TimeText } from './definition-text.ts'
 import { type ChangedSetting, describeChanges } from './describe-changes.ts'
+import { formatName } from './format-value.ts'
 import { describeGuard } from './guard-text.ts'
 import { fallthroughLabel, partLabel } from './part-labels.ts'
 import { describeShares } from './settings-text.ts'
-import { formatName } from './value-text.ts'
 import { joinWithAnd } from './words.ts'
 
 /** A changed setting in plain language. */

@@ -1,7 +1,7 @@
 import type { Condition, Json } from '../../evaluation/model/model.ts'
 import { toSharedKey } from '../../evaluation/model/override-keys.ts'
 import { describeCondition, describeOperator, joinPieces } from '../description/describe-rule.ts'
-import { formatName, formatValue } from '../description/value-text.ts'
+import { formatName, formatValue } from '../description/format-value.ts'
 import { shorten } from '../description/words.ts'
 import { unfoldExpression } from './expressions.ts'
 import { type Comparison, type PlainOperator, toPlainOperator } from './plain-operator.ts'

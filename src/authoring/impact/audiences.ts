@@ -1,5 +1,5 @@
 import { mapInSteps, type Steps } from '../../base/pauses/steps.ts'
-import { formatName } from '../description/value-text.ts'
+import { formatName } from '../description/format-value.ts'
 import { describeAudience, namesMax, phraseValues } from './audience-text.ts'
 import type { Budget } from './budget.ts'
 import type { Example, Outcome } from './examples.ts'

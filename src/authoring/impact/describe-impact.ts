@@ -1,6 +1,6 @@
 import { abbreviateList } from '../../base/text/list-text.ts'
 import type { TimeText } from '../description/definition-text.ts'
-import { formatName } from '../description/value-text.ts'
+import { formatName } from '../description/format-value.ts'
 import { capitalize, joinWithAnd, pluralize } from '../description/words.ts'
 import type { AudienceChange, Exception, Impact, ImpactChange, ImpactNote, ImpactPlace } from './impact.ts'
 

@@ -4,7 +4,7 @@ import { toUserSet } from '../../evaluation/compile/conditions/segment-tests.ts'
 import type { FlagDefinition } from '../../evaluation/model/model.ts'
 import { toSharedKey } from '../../evaluation/model/override-keys.ts'
 import { readPartKeys } from '../../evaluation/model/part-keys.ts'
-import { formatName } from '../description/value-text.ts'
+import { formatName } from '../description/format-value.ts'
 import type { Budget } from './budget.ts'
 import type { Sides, Snapshot } from './snapshot.ts'
 

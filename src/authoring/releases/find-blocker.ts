@@ -3,7 +3,7 @@ import { getEffectiveSettings } from '../../evaluation/model/effective-settings.
 import type { Condition, FlagDefinition, Prerequisite, Rule } from '../../evaluation/model/model.ts'
 import { bucketsCount } from '../../evaluation/model/names.ts'
 import { resolveDefaultResult, resolveWeights } from '../../evaluation/model/served.ts'
-import { formatName } from '../description/value-text.ts'
+import { formatName } from '../description/format-value.ts'
 import { findRollout } from '../edits/keep-hashes.ts'
 import { isHoursRule } from '../edits/weekly-hours.ts'
 

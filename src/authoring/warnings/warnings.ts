@@ -23,7 +23,7 @@ import { areSimilar } from '../../evaluation/model/values/similar-names.ts'
 import { joinPath } from '../../evaluation/model/values/well-formed.ts'
 import { ConditionLogic } from '../edits/condition-logic.ts'
 import { rolloutWarning } from './coverage-warnings.ts'
-import { findUnservedVariations } from './unserved-variations.ts'
+import { findUnservedVariations } from './find-unserved-variations.ts'
 import { attributeWarnings, userWarnings, valueWarnings } from './value-warnings.ts'
 import type { Warning } from './warning.ts'
 

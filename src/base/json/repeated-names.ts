@@ -1,6 +1,6 @@
 import { jsonDepthMax } from '../limits.ts'
+import { lineAt } from './find-likely-cause.ts'
 import { endOfString, isEscaped, valueAfter } from './json-strings.ts'
-import { lineAt } from './likely-cause.ts'
 
 /** An object in JSON whose members are being read. */
 interface OpenObject {

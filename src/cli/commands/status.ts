@@ -8,8 +8,8 @@ import { describeStop } from '../../evaluation/model/stop.ts'
 import type { CompanyStatus } from '../../schemas/overview.ts'
 import type { ApiResponse } from '../../schemas/responses.ts'
 import { addConnectionOptions, type Start } from '../connection/session.ts'
-import { formatAgo, formatUtcTime } from '../output/ago.ts'
 import { entryDetails } from '../output/entry-details.ts'
+import { formatAgo, formatUtcTime } from '../output/format-ago.ts'
 import { formatTable } from '../output/table.ts'
 
 /** Rows of a section. `--json` has all. */

@@ -6,10 +6,10 @@ import { type Hedge, hedgeRequest } from '../../base/hedge-request.ts'
 import { parseJson } from '../../base/json/parse-json.ts'
 import { clockSkewMsMax } from '../../base/limits.ts'
 import { isRefusal, retryRefusals } from '../../base/retry-refusals.ts'
-import { unquote } from '../../config/unquoted.ts'
+import { unquote } from '../../config/unquote.ts'
 import { CommandError, RejectedError } from '../command-error.ts'
+import { formatWriteWarnings } from '../output/format-write-warnings.ts'
 import { formatImpact } from '../output/impact-text.ts'
-import { formatWriteWarnings } from '../output/warnings-of.ts'
 import { type ConnectionFailure, checkRedirect, createConnectionError, findCause } from './connection-error.ts'
 
 export interface ApiRequest {

@@ -1,7 +1,7 @@
 import { printable } from '../../base/text/printable.ts'
 import { describeStop } from '../../evaluation/model/stop.ts'
 import type { ListedStop } from '../../schemas/stops.ts'
-import { formatUtcTime } from '../output/ago.ts'
+import { formatUtcTime } from '../output/format-ago.ts'
 import { readAvailable, readOptional } from './read-optional.ts'
 import { formatScopeOptions, type Session } from './session.ts'
 

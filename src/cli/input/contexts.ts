@@ -1,5 +1,5 @@
 import { isObject } from '../../base/is-object.ts'
-import { findLikelyJsonCause } from '../../base/json/likely-cause.ts'
+import { findLikelyJsonCause } from '../../base/json/find-likely-cause.ts'
 import { parseDigits } from '../../evaluation/model/values/whole-numbers.ts'
 import { CommandError } from '../command-error.ts'
 import { readText, sourceName } from './text-file.ts'

@@ -1,7 +1,7 @@
 import { describeImpact, listImpactLines } from '../../authoring/impact/describe-impact.ts'
 import type { Impact } from '../../authoring/impact/impact.ts'
 import { printable } from '../../base/text/printable.ts'
-import { formatUtcTime } from './ago.ts'
+import { formatUtcTime } from './format-ago.ts'
 
 /** Returns '' without an impact, as from an older node. */
 export function formatImpact(impact: Impact | undefined, sectionsMax?: number): string {

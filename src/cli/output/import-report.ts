@@ -6,11 +6,11 @@ import { printable } from '../../base/text/printable.ts'
 import { type Difference, differencesMax, differenceText } from '../../catalog/model/document-diff.ts'
 import { joinPath, withoutUndefined } from '../../evaluation/model/values/well-formed.ts'
 import type { ApiResponse } from '../../schemas/responses.ts'
-import { formatUtcTime } from './ago.ts'
+import { formatUtcTime } from './format-ago.ts'
+import { warningLines } from './format-write-warnings.ts'
 import { formatImpact, mergeImpacts } from './impact-text.ts'
 import { formatTable } from './table.ts'
 import type { Terminal } from './terminal.ts'
-import { warningLines } from './warnings-of.ts'
 
 type Counts = Readonly<Record<'created' | 'updated' | 'unchanged' | 'deleted', number>>
 

@@ -1,4 +1,4 @@
-import type { PlanLine } from '../../authoring/description/schedule-lines.ts'
+import type { PlanLine } from '../../authoring/description/describe-schedule.ts'
 import { printable } from '../../base/text/printable.ts'
 import { formatTable } from './table.ts'
 

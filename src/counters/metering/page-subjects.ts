@@ -1,6 +1,6 @@
 import { murmur32 } from '../../base/hashing/hash.ts'
 import { hash } from '../../base/hashing/node-crypto.ts'
-import { toNetwork } from '../../base/network-of.ts'
+import { toNetwork } from '../../base/to-network.ts'
 import type { EvaluationContext } from '../../evaluation/model/model.ts'
 import { canonicalJson } from '../../evaluation/model/values/canonical-json.ts'
 

@@ -1,7 +1,7 @@
 import type { ComponentChildren } from 'preact'
 import { useErrorBoundary } from 'preact/hooks'
 import { awaitsApproval, Problem } from '../api/client.ts'
-import { describeIssue } from '../changes/issue-words.ts'
+import { describeIssue } from '../changes/describe-issue.ts'
 import { taskTexts } from '../texts/tasks.ts'
 import { texts } from '../texts.ts'
 import { Button } from './button.tsx'

@@ -1,9 +1,9 @@
 import type { TargetedEvent } from 'preact'
 import { writeWarnings } from '../api/client.ts'
-import { withWarnings } from '../changes/issue-words.ts'
+import { withWarnings } from '../changes/describe-issue.ts'
 import { members } from '../state/mesh.ts'
+import { arrivalText, type Propagation } from '../state/propagation.ts'
 import { hideToast, holdToast, releaseToast, toast } from '../state/toast.ts'
-import { arrivalText, type Propagation } from '../state/travel.ts'
 import { texts } from '../texts.ts'
 import { Dots } from './dots.tsx'
 

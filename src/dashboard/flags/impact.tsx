@@ -1,5 +1,5 @@
 import { useEffect, useMemo, useState } from 'preact/hooks'
-import { formatWarnings } from '../../authoring/description/warning-text.ts'
+import { formatWarnings } from '../../authoring/description/format-warning.ts'
 import { describeImpact } from '../../authoring/impact/describe-impact.ts'
 import type { Impact } from '../../authoring/impact/impact.ts'
 import type { Warning } from '../../authoring/warnings/warning.ts'

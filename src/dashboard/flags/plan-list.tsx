@@ -1,4 +1,4 @@
-import type { PlanLine } from '../../authoring/description/schedule-lines.ts'
+import type { PlanLine } from '../../authoring/description/describe-schedule.ts'
 import { capitalize } from '../../authoring/description/words.ts'
 
 /** Shows the steps and the guards of a release. */

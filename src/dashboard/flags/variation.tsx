@@ -1,6 +1,6 @@
 import type { FlagDefinition, Weight } from '../api/types.ts'
 import { percent } from '../components/format.ts'
-import { pickVariationStyle } from './look.ts'
+import { pickVariationStyle } from './variation-style.ts'
 
 type Flag = Pick<FlagDefinition, 'variations' | 'offVariation'>
 

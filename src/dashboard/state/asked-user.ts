@@ -1,6 +1,6 @@
 import { computed } from '@preact/signals'
 import { texts } from '../texts.ts'
-import { createStoredSignal } from './stored.ts'
+import { createStoredSignal } from './create-stored-signal.ts'
 
 /** The key and attributes of a user, as typed. */
 export interface AskedUser {

@@ -11,7 +11,7 @@ import { sameJson } from '../../evaluation/model/values/same-json.ts'
 import { joinPath } from '../../evaluation/model/values/well-formed.ts'
 import { buildApiPath, callApi, get, getRetryDelayMs, type Issue, Problem } from '../api/client.ts'
 import type { EvaluationContext, Flag, Warning } from '../api/types.ts'
-import { parseIssues } from '../changes/issue-words.ts'
+import { parseIssues } from '../changes/describe-issue.ts'
 import { environment, flags, namespace } from './scope.ts'
 import { isMine, patchFlag, storeWrittenFlag, write } from './writes.ts'
 

@@ -1,5 +1,5 @@
 import { callApi, readWarnings } from '../api/client.ts'
-import { withWarnings } from '../changes/issue-words.ts'
+import { withWarnings } from '../changes/describe-issue.ts'
 import { taskTexts } from '../texts/tasks.ts'
 import { namespace } from './scope.ts'
 import { showProblem, showToast } from './toast.ts'

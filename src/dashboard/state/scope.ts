@@ -4,8 +4,8 @@ import { includesAll, uniteNames } from '../../base/confinement.ts'
 import { isProduction } from '../../base/production.ts'
 import { type Role, roles } from '../../base/roles.ts'
 import type { Flag, Self } from '../api/types.ts'
+import { createStoredSignal } from './create-stored-signal.ts'
 import { pickInitialEnvironment } from './environment-names.ts'
-import { createStoredSignal } from './stored.ts'
 
 export { isProduction }
 

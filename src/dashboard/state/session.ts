@@ -2,8 +2,8 @@ import { signal } from '@preact/signals'
 import { type AskOptions, apiKey, callApi, isLockedOut, type NodeResponse, Problem } from '../api/client.ts'
 import { root } from '../root.ts'
 import { retryMsMin, timeoutMs, useKey } from './connection.ts'
+import { createStoredSignal } from './create-stored-signal.ts'
 import { openLinkedScope } from './scope.ts'
-import { createStoredSignal } from './stored.ts'
 
 interface Provider {
   /** Host of the identity provider, or null if people need an API key. */

@@ -1,4 +1,4 @@
-import { createStoredSignal } from './stored.ts'
+import { createStoredSignal } from './create-stored-signal.ts'
 
 /** `no` disables single-letter shortcuts. */
 export const areLettersOn = createStoredSignal('flags.letters', 'yes')

@@ -1,5 +1,5 @@
 import { effect } from '@preact/signals'
-import { createStoredSignal } from './stored.ts'
+import { createStoredSignal } from './create-stored-signal.ts'
 
 /** `light`, `dark`, or '' for the system's theme. */
 const theme = createStoredSignal('flags.theme', '')

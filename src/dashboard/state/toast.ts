@@ -1,8 +1,8 @@
 import { signal } from '@preact/signals'
 import { awaitsApproval, Problem } from '../api/client.ts'
-import { describeIssue } from '../changes/issue-words.ts'
+import { describeIssue } from '../changes/describe-issue.ts'
 import { taskTexts } from '../texts/tasks.ts'
-import type { Propagation } from './travel.ts'
+import type { Propagation } from './propagation.ts'
 
 /** A short message at the bottom of the page. Only one is visible. */
 export interface Toast {

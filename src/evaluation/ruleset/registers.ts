@@ -8,8 +8,8 @@ import { sameJson } from '../model/values/same-json.ts'
 import { withoutUndefined } from '../model/values/well-formed.ts'
 import type { Lineage } from './envelope.ts'
 import { packData, sealEnvelope } from './envelope.ts'
+import { findRequiredSchema } from './find-required-schema.ts'
 import { digestStamps, type PartStamps, settingsPart } from './flag-version.ts'
-import { findRequiredSchema } from './schema-of.ts'
 
 /**
  * A flag consists of several registers, one per independent decision: its definition, and for each environment its

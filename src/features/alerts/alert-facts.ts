@@ -1,5 +1,5 @@
 import { AlertItems } from './alert-items.ts'
-import { matchHealthyState } from './calm-states.ts'
+import { matchHealthyState } from './healthy-states.ts'
 import type { JsonPath } from './json-scanner.ts'
 import type { Fields } from './senders.ts'
 import { calmAlerts, senderFields, senders } from './senders.ts'

@@ -1,4 +1,4 @@
-import { isTestTitle, matchHealthyState, parseTitleState } from './calm-states.ts'
+import { isTestTitle, matchHealthyState, parseTitleState } from './healthy-states.ts'
 
 /** The documented fields that determine a known sender's state. None contains data from the user's application. */
 export const senderFields = [

@@ -1,6 +1,6 @@
 import type { Reported } from './alert-items.ts'
 import { AlertItems } from './alert-items.ts'
-import { isTestTitle, matchHealthyState, normalizeWord, parseTitleState } from './calm-states.ts'
+import { isTestTitle, matchHealthyState, normalizeWord, parseTitleState } from './healthy-states.ts'
 import type { JsonPath } from './json-scanner.ts'
 
 /** Fields with the state of an alert, in lower case without separators. */

@@ -1,9 +1,9 @@
 import type { Logger } from 'pino'
 import { yieldEvery } from '../../base/pauses/yield-every.ts'
 import type { Catalog, CatalogChange } from '../../catalog/ports.ts'
+import { findUnapprovedChanges } from './find-unapproved-changes.ts'
+import { findUnseenMerges } from './find-unseen-merges.ts'
 import type { Protections } from './protections.ts'
-import { findUnapprovedChanges } from './unapproved-changes.ts'
-import { findUnseenMerges } from './unseen-merges.ts'
 
 /**
  * Reports and counts unapproved results in protected environments: merges that nobody reviewed, and changes from nodes

@@ -4,7 +4,7 @@ import { yieldEvery } from '../../base/pauses/yield-every.ts'
 import type { Catalog } from '../../catalog/ports.ts'
 import type { Flag } from '../../evaluation/model/model.ts'
 import type { Usage } from '../usage/model/usage.ts'
-import { ActiveComparisons, type ComparedRollout } from './model/comparisons-in-force.ts'
+import { ActiveComparisons, type ComparedRollout } from './model/active-comparisons.ts'
 import { findMissingData, findServices, type MissingData } from './model/missing-data.ts'
 import type { OutcomeTracker } from './model/outcome-tracker.ts'
 

@@ -1,7 +1,7 @@
 import { sampledVariationsMax } from '../../base/limits.ts'
 import type { Warn } from '../../catalog/warnings/change-warnings.ts'
 import type { FlagDefinition } from '../../evaluation/model/model.ts'
-import { mayCompare } from './model/comparisons-in-force.ts'
+import { mayCompare } from './model/active-comparisons.ts'
 import type { Samples } from './model/samples.ts'
 
 /** Warns of a new experiment, guard or bandit that will get no data. */

@@ -1,7 +1,7 @@
 import { secrets } from '../../node/crypto.ts'
 import type { NodeServices } from '../../node/feature.ts'
+import { ActiveComparisons, type InForce } from './model/active-comparisons.ts'
 import { ArrivedEvents } from './model/arrived-events.ts'
-import { ActiveComparisons, type InForce } from './model/comparisons-in-force.ts'
 import { LeftOutSubjects } from './model/left-out-subjects.ts'
 import { OutcomeTracker } from './model/outcome-tracker.ts'
 import { Samples } from './model/samples.ts'

@@ -1,4 +1,4 @@
-import { shareFrames } from '../../http/compat/shared-frames.ts'
+import { shareFrames } from '../../http/compat/share-frames.ts'
 import { frameParts, frameText } from '../../http/stream/sse.ts'
 import type { Translation, TranslationChanges } from '../../translation/translation.ts'
 import { type ServerFlag, withVersion } from './launchdarkly-format.ts'

@@ -1,5 +1,5 @@
 import type { Update } from '../../http/compat/follow-state.ts'
-import { shareFrames } from '../../http/compat/shared-frames.ts'
+import { shareFrames } from '../../http/compat/share-frames.ts'
 import { frameText } from '../../http/stream/sse.ts'
 import type { Translation } from '../../translation/translation.ts'
 import { type ServerFlag, withVersion } from './launchdarkly-format.ts'

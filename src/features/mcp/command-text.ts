@@ -1,4 +1,4 @@
-import { quoteForShell } from '../../base/text/shell-word.ts'
+import { quoteForShell } from '../../base/text/quote-for-shell.ts'
 import type { AgentRequest } from './api.ts'
 
 /** Returns the CLI command that is equivalent to the request, for the user to run. */

@@ -1,6 +1,6 @@
 import { describeImpact, listImpactLines } from '../../authoring/impact/describe-impact.ts'
 import type { Impact } from '../../authoring/impact/impact.ts'
-import { formatUtc } from '../../base/text/utc-text.ts'
+import { formatUtc } from '../../base/text/format-utc.ts'
 import { type AgentApi, type AgentRequest, ApiRejection } from './api.ts'
 
 const sectionsMax = 10

@@ -6,7 +6,7 @@ import { joinWarnings } from '../../http/add-warning.ts'
 import { type FollowDeps, followTranslation } from '../../http/compat/follow-state.ts'
 import { createOmittedFlagsReporter } from '../../http/compat/omitted-flags.ts'
 import { vendorQuery } from '../../http/compat/scope-query.ts'
-import { createUpdater } from '../../http/compat/shared-frames.ts'
+import { createUpdater } from '../../http/compat/share-frames.ts'
 import { notePoll } from '../../http/evaluation/all-flags.ts'
 import type {
   ClientRequest,

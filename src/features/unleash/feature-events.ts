@@ -1,6 +1,6 @@
 import { unleashHydrationBytesMax } from '../../base/limits.ts'
 import { nodeTime } from '../../base/node-time.ts'
-import { shareFrames } from '../../http/compat/shared-frames.ts'
+import { shareFrames } from '../../http/compat/share-frames.ts'
 import { frameText } from '../../http/stream/sse.ts'
 import type { Translation, TranslationChanges } from '../../translation/translation.ts'
 import { type ServerFeature, serializeFeature } from './sdk-format.ts'

@@ -3,12 +3,12 @@ import type { Steps } from '../../base/pauses/steps.ts'
 import { unrestricted } from '../../catalog/audit-log/permissions.ts'
 import type { ResourceChange } from '../../catalog/model/resource-change.ts'
 import type { Feature, NodeServices } from '../../node/feature.ts'
+import { buildStaleReport } from './build-stale-report.ts'
 import { warnOfDeletions } from './deletion-warnings.ts'
 import { addStaleMetric } from './metrics.ts'
 import { Usage } from './model/usage.ts'
 import { usageReportsRoute } from './report-routes.ts'
 import { staleFlagsRoute, usageRoutes } from './routes.ts'
-import { buildStaleReport } from './stale-report.ts'
 
 /** The default of `GET /reports/stale`. */
 const staleDays = 30

@@ -12,12 +12,12 @@ import { invalid, missing } from '../../http/openapi/operation.ts'
 import { instant, key, keyParams, namespace } from '../../http/schemas.ts'
 import type { RouteServices } from '../../http/services.ts'
 import type { App } from '../../http/types.ts'
+import { buildStaleReport } from './build-stale-report.ts'
 import { hoursMax, readAllUsage } from './model/all-usage.ts'
 import { readEnvironmentUsage } from './model/environment-usage.ts'
 import { readFlagUsage } from './model/flag-usage.ts'
 import type { Usage } from './model/usage.ts'
 import { allUsageResponse, environmentUsageResponse, flagUsageResponse, staleFlagsResponse } from './schemas.ts'
-import { buildStaleReport } from './stale-report.ts'
 import { listUncountedSdks } from './uncounted-sdks.ts'
 
 const hourMs = 3_600_000

@@ -4,7 +4,7 @@ import { findImpact, type ImpactRequest } from '../../authoring/impact/find-impa
 import type { Warning } from '../../authoring/warnings/warning.ts'
 import { impactWorkMax } from '../../base/limits.ts'
 import type { Steps } from '../../base/pauses/steps.ts'
-import { formatUtc } from '../../base/text/utc-text.ts'
+import { formatUtc } from '../../base/text/format-utc.ts'
 
 /** Together they fit into a Slack message. */
 const linesMax = 8

@@ -19,7 +19,7 @@ import {
   createStaleNotification,
   listWaitingNotifications,
   type NotificationSources,
-} from './news.ts'
+} from './notifications.ts'
 import { sendTest } from './send-test.ts'
 import { findProposalScope, isInScope } from './webhook-scope.ts'
 import type { StoredWebhook, WebhookEvent, Webhooks } from './webhooks.ts'

@@ -1,7 +1,7 @@
 import { secrets } from '../../node/crypto.ts'
 import type { Feature, NodeServices } from '../../node/feature.ts'
 import { deliverWebhooks } from './dispatcher.ts'
-import type { NotificationSources } from './news.ts'
+import type { NotificationSources } from './notifications.ts'
 import { webhookRoutes } from './routes.ts'
 import { createWebhooks } from './webhooks.ts'
 

@@ -4,7 +4,7 @@ import { summarizeEntryChanges } from '../../authoring/description/entry-text.ts
 import { shorten } from '../../authoring/description/words.ts'
 import type { Confinement } from '../../base/confinement.ts'
 import { isObject } from '../../base/is-object.ts'
-import { formatUtc } from '../../base/text/utc-text.ts'
+import { formatUtc } from '../../base/text/format-utc.ts'
 import type { ChangedDefinitions } from '../../catalog/audit-log/change-log.ts'
 import type { LogEntry } from '../../catalog/audit-log/log-entry.ts'
 import { describeLoggedStops } from '../../evaluation/model/stop.ts'

@@ -2,7 +2,7 @@ import { isObject } from '../../base/is-object.ts'
 import { toSemver } from '../../evaluation/compile/conditions/versions.ts'
 import type { Condition, Json, Operator } from '../../evaluation/model/model.ts'
 import { Inexpressible } from '../inexpressible.ts'
-import { readVarAttribute } from './attribute-of.ts'
+import { readVarAttribute } from './read-var-attribute.ts'
 
 /** Differences between the formats that use JsonLogic. */
 export interface Dialect {

@@ -14,10 +14,10 @@ import type {
 } from '../../evaluation/model/model.ts'
 import { collectSegmentReferences } from '../../evaluation/model/references.ts'
 import type { Variations } from '../../evaluation/model/without-subject.ts'
+import { assembleSegment } from '../assemble-segment.ts'
 import type { ExportSource } from '../export-source.ts'
 import { Inexpressible } from '../inexpressible.ts'
 import { overrideLevels } from '../override-cases.ts'
-import { assembleSegment } from '../whole-segment.ts'
 import { anyItem, comparisonLogic, type Dialect, every, isOneOf, not, some, variable } from './comparison-logic.ts'
 
 /** What an export contains. */

@@ -1,7 +1,7 @@
 import { conditionDepthMax } from '../../base/limits.ts'
 import type { Condition, Json } from '../../evaluation/model/model.ts'
-import { readVarAttribute } from './attribute-of.ts'
-import { restoreComparison } from './exported-comparison.ts'
+import { readVarAttribute } from './read-var-attribute.ts'
+import { restoreComparison } from './restore-comparison.ts'
 
 /** Two operands of a JsonLogic operator. */
 type Pair = readonly [Json, Json]

@@ -4,7 +4,7 @@ import { requireLibrary } from '../../evaluation/compile/libraries.ts'
 import { parseLenientVersion } from '../../evaluation/compile/vendors/flagd-operators.ts'
 import type { Condition, Json, Operator } from '../../evaluation/model/model.ts'
 import { always, never } from '../join-conditions.ts'
-import { readVarAttribute } from '../json-logic/attribute-of.ts'
+import { readVarAttribute } from '../json-logic/read-var-attribute.ts'
 import {
   type Attribute,
   and,

@@ -5,7 +5,7 @@ import { authenticatedKeysMax } from '../../base/limits.ts'
 import type { Catalog } from '../../catalog/ports.ts'
 import type { Authenticator, Caller } from './authenticator.ts'
 import { admin, type Credential, Credentials, type CredentialsDeps } from './credentials.ts'
-import { FailedAuthentications } from './guesses.ts'
+import { FailedAuthentications } from './failed-authentications.ts'
 import type { Logins } from './logins.ts'
 import type { RateWindows } from './rate-limit.ts'
 import {

@@ -1,5 +1,5 @@
 import type { FastifyReply, FastifyRequest } from 'fastify'
-import { toNetwork } from '../../base/network-of.ts'
+import { toNetwork } from '../../base/to-network.ts'
 import type { StreamClient } from '../../receipts/stream-client.ts'
 import type { Translation } from '../../translation/translation.ts'
 import type { TranslationCache } from '../../translation/translation-cache.ts'

@@ -13,7 +13,7 @@ import { parseOrThrow } from '../server/zod-validator.ts'
 import type { ClientDeps, ClientResponse } from './client-route.ts'
 import { evaluationHeaders } from './client-route.ts'
 import { checkContext } from './context.ts'
-import { memoizeTexts } from './prepared-texts.ts'
+import { memoizeTexts } from './memoize-texts.ts'
 
 const flagKey = z.string().min(1)
 

@@ -7,7 +7,7 @@ import type { Evaluation, EvaluationContext, EvaluationErrorCode } from '../../e
 import { joinWarnings } from '../add-warning.ts'
 import type { ClientDeps, ClientRequest } from './client-route.ts'
 import { checkContext } from './context.ts'
-import { memoizeTexts } from './prepared-texts.ts'
+import { memoizeTexts } from './memoize-texts.ts'
 import { scopeWarning } from './warnings.ts'
 
 /** Returns the warnings about the body and the scope of a request. */

@@ -1,7 +1,7 @@
 import type { FastifyRequest } from 'fastify'
 import { yieldEvery } from '../../base/pauses/yield-every.ts'
 import type { EvaluationContext } from '../../evaluation/model/model.ts'
-import { restrictRuleset } from '../access/ruleset-for.ts'
+import { restrictRuleset } from '../access/restrict-ruleset.ts'
 import { joinWarnings } from '../add-warning.ts'
 import { notePoll, openBulk } from '../evaluation/all-flags.ts'
 import { createBulkEvaluation } from '../evaluation/bulk-evaluation.ts'

@@ -1,7 +1,7 @@
 import type { Logger } from 'pino'
 import type { ErrorCode } from '../../base/errors.ts'
 import type { App } from '../types.ts'
-import { isWrite, redactUrl } from './logged-url.ts'
+import { isWrite, redactUrl } from './redact-url.ts'
 
 declare module 'fastify' {
   interface FastifyRequest {

@@ -1,7 +1,7 @@
 import type { FastifySchemaCompiler } from 'fastify'
 import type { z } from 'zod'
 import { FlagsError } from '../../base/errors.ts'
-import { toShapeIssues, withKnownNames } from '../../evaluation/model/values/shape-issues.ts'
+import { toShapeIssues, withKnownNames } from '../../evaluation/model/values/to-shape-issues.ts'
 
 /** Prefixes for the paths of faults, by part of the request. */
 const prefixes: Readonly<Record<string, string>> = {

@@ -1,5 +1,5 @@
 import type { FastifyReply } from 'fastify'
-import { toNetwork } from '../../base/network-of.ts'
+import { toNetwork } from '../../base/to-network.ts'
 import type { RouteServices } from '../services.ts'
 import { onClose } from '../transport/on-close.ts'
 import type { EventStream, StreamOptions } from './sse.ts'

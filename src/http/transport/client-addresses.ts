@@ -2,8 +2,8 @@ import type { IncomingHttpHeaders, IncomingMessage } from 'node:http'
 import { BlockList, isIPv4, isIPv6, SocketAddress } from 'node:net'
 import { BoundedCache } from '../../base/cache/bounded-cache.ts'
 import { memoize } from '../../base/cache/memoize.ts'
-import { fullIPv6 } from '../../base/network-of.ts'
 import { abbreviateList } from '../../base/text/list-text.ts'
+import { fullIPv6 } from '../../base/to-network.ts'
 import type { Network } from './limits.ts'
 
 /** Maximum proxies that one request passes. Limits the work for a long header. */

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { pickVariationStyle } from '../../../src/dashboard/flags/look.ts'
+import { pickVariationStyle } from '../../../src/dashboard/flags/variation-style.ts'
 import type { FlagDefinition } from '../../../src/evaluation/model/model.ts'
 import { findRolloutShare, resolveDefaultResult } from '../../../src/evaluation/model/served.ts'
 import { createRuleset } from '../../../src/evaluation/ruleset/ruleset.ts'

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { authenticatedKeysMax, failuresPerMinuteMax, rejectedSecretsMax } from '../../../src/base/limits.ts'
-import { toNetwork } from '../../../src/base/network-of.ts'
+import { toNetwork } from '../../../src/base/to-network.ts'
 import type { CallerKey } from '../../../src/catalog/access/api-keys.ts'
 import { createCallers } from '../../../src/http/access/callers.ts'
 import { createLogins } from '../../../src/http/access/logins.ts'

@@ -8,7 +8,7 @@ import { launchDarklyFormat } from '../../../src/features/launchdarkly/launchdar
 import { serverFrameSince } from '../../../src/features/launchdarkly/server-events.ts'
 import { frameSince } from '../../../src/features/unleash/feature-events.ts'
 import { unleashFormat } from '../../../src/features/unleash/sdk-format.ts'
-import { findOversizedFlags } from '../../../src/translation/oversized-flags.ts'
+import { findOversizedFlags } from '../../../src/translation/find-oversized-flags.ts'
 import { TranslationCache } from '../../../src/translation/translation-cache.ts'
 import { createUnleashClient } from '../../conformance/unleash/unleash-twin.ts'
 import { createMemoryCatalog } from '../../support/in-memory/catalog.ts'

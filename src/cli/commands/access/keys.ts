@@ -7,7 +7,7 @@ import { buildApiPath } from '../../connection/api-client.ts'
 import { addConnectionOptions, parseCount, type Start } from '../../connection/session.ts'
 import { readText } from '../../input/text-file.ts'
 import { parseTime } from '../../input/time-options.ts'
-import { formatAgo } from '../../output/ago.ts'
+import { formatAgo } from '../../output/format-ago.ts'
 import { formatList } from '../../output/table.ts'
 
 type Key = ApiResponse<'keys'>['keys'][number]

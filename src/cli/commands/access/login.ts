@@ -4,7 +4,7 @@ import { createApiClient } from '../../connection/api-client.ts'
 import { type Profile, profileNotFound, profilesFile, readProfiles, writeProfiles } from '../../connection/profiles.ts'
 import { addConnectionOptions, type Start } from '../../connection/session.ts'
 import { fetchProvider, openBrowser, signIn } from '../../connection/sign-in.ts'
-import { readLoginKey } from '../../input/login-key.ts'
+import { readLoginKey } from '../../input/read-login-key.ts'
 import { formatList } from '../../output/table.ts'
 import type { Terminal } from '../../output/terminal.ts'
 

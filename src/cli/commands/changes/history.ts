@@ -10,9 +10,9 @@ import { readNodeNames } from '../../connection/read-node-names.ts'
 import { resolveNamespace } from '../../connection/resolve-namespace.ts'
 import { addConnectionOptions, reasonOption, type Session, type Start } from '../../connection/session.ts'
 import { entryDetails } from '../../output/entry-details.ts'
+import { formatWriteWarnings } from '../../output/format-write-warnings.ts'
 import { formatRemarks } from '../../output/remarks.ts'
 import { formatLog } from '../../output/table.ts'
-import { formatWriteWarnings } from '../../output/warnings-of.ts'
 
 /** `history KEY` and `rollback KEY VERSION`. */
 export function addHistoryCommands(program: Command, start: Start): void {

@@ -3,7 +3,7 @@ import { formatRoundTrip, groupByRegion } from '../../../base/regions.ts'
 import type { ApiResponse } from '../../../schemas/responses.ts'
 import { buildApiPath } from '../../connection/api-client.ts'
 import { addConnectionOptions, type Start } from '../../connection/session.ts'
-import { formatAgo, formatClockOffset } from '../../output/ago.ts'
+import { formatAgo, formatClockOffset } from '../../output/format-ago.ts'
 import { formatTable } from '../../output/table.ts'
 
 type MeshResponse = ApiResponse<'mesh'>

@@ -9,8 +9,8 @@ import { addConnectionOptions, parseCount, reasonOption, type Session, type Star
 import { requireConfirmation } from '../../input/confirm.ts'
 import { type DefinitionFiles, readDefinitions } from '../../input/definition-files.ts'
 import { useStoredForms } from '../../input/stored-forms.ts'
+import { warningLines } from '../../output/format-write-warnings.ts'
 import { countChanges, describeReport, type ImportReport } from '../../output/import-report.ts'
-import { warningLines } from '../../output/warnings-of.ts'
 
 interface ApplyOptions {
   readonly file: string

@@ -1,5 +1,5 @@
 import { CommandError, RejectedError } from '../../command-error.ts'
-import type { ImportDocument, ImportPart } from '../../input/import-parts.ts'
+import type { ImportDocument, ImportPart } from '../../input/split-import.ts'
 import { type ImportReport, mergeReports, subtractReport } from '../../output/import-report.ts'
 import type { Terminal } from '../../output/terminal.ts'
 

@@ -17,7 +17,7 @@ import { addConnectionOptions, reasonOption, type Session, type Start } from '..
 import type { Document, ImportSource } from '../../connection/vendor-server.ts'
 import { createPrompt, requireConfirmation } from '../../input/confirm.ts'
 import { parseText } from '../../input/definition-files.ts'
-import { type ImportDocument, type ImportPart, splitImport } from '../../input/import-parts.ts'
+import { type ImportDocument, type ImportPart, splitImport } from '../../input/split-import.ts'
 import { useStoredForms } from '../../input/stored-forms.ts'
 import { readText, sourceName } from '../../input/text-file.ts'
 import { describeReport, type ImportReport } from '../../output/import-report.ts'

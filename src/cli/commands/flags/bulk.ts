@@ -1,5 +1,5 @@
 import type { Command } from 'commander'
-import { locateWarning } from '../../../authoring/description/warning-text.ts'
+import { locateWarning } from '../../../authoring/description/format-warning.ts'
 import { capitalize } from '../../../authoring/description/words.ts'
 import type { Impact } from '../../../authoring/impact/impact.ts'
 import type { Warning } from '../../../authoring/warnings/warnings.ts'
@@ -12,9 +12,9 @@ import { DryRunOption } from '../../connection/dry-run.ts'
 import { readPages } from '../../connection/read-pages.ts'
 import { resolveNamespace } from '../../connection/resolve-namespace.ts'
 import { addConnectionOptions, reasonOption, type Session, type Start } from '../../connection/session.ts'
+import { formatWriteWarnings, warningLines } from '../../output/format-write-warnings.ts'
 import { formatImpact } from '../../output/impact-text.ts'
 import { describeReport, formatApprovalWarning } from '../../output/import-report.ts'
-import { formatWriteWarnings, warningLines } from '../../output/warnings-of.ts'
 
 interface Reasoned {
   readonly reason?: string

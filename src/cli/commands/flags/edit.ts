@@ -19,11 +19,11 @@ import { buildApiPath } from '../../connection/api-client.ts'
 import { DryRunOption } from '../../connection/dry-run.ts'
 import { readFlagsByKey } from '../../connection/read-pages.ts'
 import { addConnectionOptions, formerYesOption, reasonOption, type Start } from '../../connection/session.ts'
-import { multipleValues, parseVariationValue, splitSetting, type Warn } from '../../input/patch-from.ts'
+import { multipleValues, parseVariationValue, splitSetting, type Warn } from '../../input/parse-patch.ts'
 import { readPercentage } from '../../input/read-percentage.ts'
 import { parseLater } from '../../input/time-options.ts'
 import { describeCanceledSchedule, formatEnvironmentSuffix, formatTimeSuffix } from '../../output/change-text.ts'
-import { formatWriteWarnings } from '../../output/warnings-of.ts'
+import { formatWriteWarnings } from '../../output/format-write-warnings.ts'
 
 interface CreateOptions {
   readonly type?: FlagType

@@ -18,8 +18,8 @@ import {
   toYaml,
 } from '../../connection/session.ts'
 import { requireConfirmation } from '../../input/confirm.ts'
-import { formatAgo } from '../../output/ago.ts'
 import { describeState } from '../../output/flag-state.ts'
+import { formatAgo } from '../../output/format-ago.ts'
 import { formatImpact } from '../../output/impact-text.ts'
 import { formatTable } from '../../output/table.ts'
 import { addBulkCommands, changeFlags, hasEnvironment } from './bulk.ts'

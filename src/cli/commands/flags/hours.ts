@@ -10,7 +10,7 @@ import { buildApiPath } from '../../connection/api-client.ts'
 import { DryRunOption } from '../../connection/dry-run.ts'
 import { editFlag } from '../../connection/edit-flags.ts'
 import { addConnectionOptions, reasonOption, type Start } from '../../connection/session.ts'
-import { formatWriteWarnings } from '../../output/warnings-of.ts'
+import { formatWriteWarnings } from '../../output/format-write-warnings.ts'
 
 interface HoursOptions {
   readonly days?: string

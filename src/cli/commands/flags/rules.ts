@@ -19,7 +19,7 @@ import {
 } from '../../connection/session.ts'
 import { findConditionMistakes, parseCondition } from '../../input/parse-condition.ts'
 import { readPercentage } from '../../input/read-percentage.ts'
-import { formatWriteWarnings } from '../../output/warnings-of.ts'
+import { formatWriteWarnings } from '../../output/format-write-warnings.ts'
 import { onlyOption, patchOthers } from './only-option.ts'
 
 interface Rule {

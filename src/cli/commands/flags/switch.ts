@@ -1,7 +1,7 @@
 import { type Command, Option } from 'commander'
 import { clusterNow } from '../../../base/cluster-clock.ts'
 import { peerWaitMs } from '../../../base/limits.ts'
-import { quoteForShell } from '../../../base/text/shell-word.ts'
+import { quoteForShell } from '../../../base/text/quote-for-shell.ts'
 import { isOnAt } from '../../../evaluation/compile/time/schedule.ts'
 import {
   defaultEnvironment,
@@ -17,8 +17,8 @@ import { followRenames } from '../../connection/follow-renames.ts'
 import { formatStop, readHeldStops } from '../../connection/read-stops.ts'
 import { addConnectionOptions, formerYesOption, type Session, type Start } from '../../connection/session.ts'
 import { parseLater } from '../../input/time-options.ts'
-import { formatUtcTime } from '../../output/ago.ts'
 import { describeCanceledSchedule } from '../../output/change-text.ts'
+import { formatUtcTime } from '../../output/format-ago.ts'
 import { createEditCommand, type EditOptions, patchFlags } from './patch.ts'
 
 interface SwitchOptions extends EditOptions {

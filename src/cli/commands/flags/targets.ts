@@ -9,7 +9,7 @@ import { DryRunOption } from '../../connection/dry-run.ts'
 import { editFlag } from '../../connection/edit-flags.ts'
 import { addConnectionOptions, formatScopeOptions, reasonOption, type Start } from '../../connection/session.ts'
 import { formatEnvironmentSuffix } from '../../output/change-text.ts'
-import { formatWriteWarnings } from '../../output/warnings-of.ts'
+import { formatWriteWarnings } from '../../output/format-write-warnings.ts'
 import { onlyOption, patchOthers } from './only-option.ts'
 
 interface TargetOptions {

@@ -3,9 +3,9 @@ import { toFlagPatch } from '../../../evaluation/model/effective-settings.ts'
 import { warnOfImpliedDefault } from '../../connection/read-environments.ts'
 import { addConnectionOptions, type Start } from '../../connection/session.ts'
 import { readContexts } from '../../input/contexts.ts'
-import { parsePatch } from '../../input/patch-from.ts'
+import { parsePatch } from '../../input/parse-patch.ts'
+import { formatWriteWarnings } from '../../output/format-write-warnings.ts'
 import { formatTable } from '../../output/table.ts'
-import { formatWriteWarnings } from '../../output/warnings-of.ts'
 import { isSharedByAll, readChangedFlagType } from './patch.ts'
 
 interface WhatIfResponse {

@@ -1,7 +1,7 @@
 import { useState } from 'preact/hooks'
 import { resolveDefaultResult } from '../../../evaluation/model/served.ts'
 import type { Flag } from '../../api/types.ts'
-import { describeState } from '../../changes/served-words.ts'
+import { describeState } from '../../changes/describe-served.ts'
 import { now } from '../../components/format.ts'
 import { Switch } from '../../flags/switch.tsx'
 import { findDraft, readDraftState, switchDraft } from '../../state/drafts.ts'

@@ -1,7 +1,7 @@
 import { Menu } from '../../components/menu.tsx'
 import { isNarrow, widthPx } from '../../components/use-window.ts'
+import { createStoredSignal } from '../../state/create-stored-signal.ts'
 import { environment, environments, mainEnvironments } from '../../state/scope.ts'
-import { createStoredSignal } from '../../state/stored.ts'
 import { texts } from '../../texts.ts'
 
 /** The environments that the user has selected, separated by commas. '' lets the page select those that fit. */

@@ -2,7 +2,7 @@ import { describeAudience } from '../../../authoring/description/settings-text.t
 import { uncapitalize } from '../../../authoring/description/words.ts'
 import { resolveDefaultResult } from '../../../evaluation/model/served.ts'
 import type { Flag } from '../../api/types.ts'
-import { describeOffValue } from '../../changes/served-words.ts'
+import { describeOffValue } from '../../changes/describe-served.ts'
 import { now } from '../../components/format.ts'
 import { type Selection, SelectRow } from '../../components/selection.tsx'
 import { DaySpark } from '../../components/spark.tsx'

@@ -1,5 +1,5 @@
 import { describeCondition, joinPieces } from '../../../authoring/description/describe-rule.ts'
-import { describeStep, findRange, locateStep } from '../../../authoring/description/step-words.ts'
+import { describeStep, findRange, locateStep } from '../../../authoring/description/describe-step.ts'
 import type { Step } from '../../../evaluation/compile/explain/trace.ts'
 import { getEffectiveSettings } from '../../../evaluation/model/effective-settings.ts'
 import { toSharedKey } from '../../../evaluation/model/override-keys.ts'

@@ -14,8 +14,8 @@ import {
 import { requireLibrary } from '../libraries.ts'
 import { compileAttribute } from './attribute.ts'
 import { compileBuckets } from './bucketing.ts'
+import { explainMismatch } from './explain-mismatch.ts'
 import { testItems, toItems } from './items.ts'
-import { explainMismatch } from './mismatch.ts'
 import { readsClock, resolveOperator } from './operators.ts'
 import { countConditionSteps } from './steps.ts'
 

@@ -1,5 +1,5 @@
 import { type Document, isMap, isNode, isScalar, type Pair, parseAllDocuments, visit } from 'yaml'
-import { findLikelyCause } from '../../../base/json/likely-cause.ts'
+import { findLikelyCause } from '../../../base/json/find-likely-cause.ts'
 import { exactNumber } from './whole-numbers.ts'
 import { keepLeadingZeros, restoreTexts } from './yaml-texts.ts'
 

@@ -1,7 +1,7 @@
 import type { InputIssue } from '../../../base/errors.ts'
 import type { FlagDefinition } from '../model.ts'
 import { findSchemaViolations, jsonSchemaSchema } from './json-schema.ts'
-import { toShapeIssues } from './shape-issues.ts'
+import { toShapeIssues } from './to-shape-issues.ts'
 import { joinPath } from './well-formed.ts'
 
 /** Maximum product of the nested values of a schema and of a value: about 100 ms. */

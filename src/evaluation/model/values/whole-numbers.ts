@@ -1,5 +1,5 @@
 import type { InputIssue } from '../../../base/errors.ts'
-import { findLikelyJsonCause } from '../../../base/json/likely-cause.ts'
+import { findLikelyJsonCause } from '../../../base/json/find-likely-cause.ts'
 import { parseJson } from '../../../base/json/parse-json.ts'
 import { repeatedNameWarning } from '../../../base/json/repeated-names.ts'
 import { joinPath } from './well-formed.ts'

@@ -1,6 +1,6 @@
 import { useEffect } from 'preact/hooks'
 import { callApi, readWarnings } from '../../../dashboard/api/client.ts'
-import { withWarnings } from '../../../dashboard/changes/issue-words.ts'
+import { withWarnings } from '../../../dashboard/changes/describe-issue.ts'
 import { SelectField } from '../../../dashboard/components/fields.tsx'
 import { Card } from '../../../dashboard/components/layout.tsx'
 import { EnvironmentBadge } from '../../../dashboard/components/reason-dialog.tsx'

@@ -2,9 +2,9 @@ import { batch, computed, effect, signal } from '@preact/signals'
 import { callApi, getRetryDelayMs, noteLoad } from '../../../dashboard/api/client.ts'
 import type { Proposal } from '../../../dashboard/api/types.ts'
 import { proposedCount, protections } from '../../../dashboard/state/approvals.ts'
+import { createStoredSignal } from '../../../dashboard/state/create-stored-signal.ts'
 import { mesh } from '../../../dashboard/state/mesh.ts'
 import { namespace } from '../../../dashboard/state/scope.ts'
-import { createStoredSignal } from '../../../dashboard/state/stored.ts'
 import type { ProposalList, ProtectionList } from '../schemas.ts'
 
 /** The changes in all namespaces that wait for approval, newest first, without definitions. Undefined until loaded. */

@@ -12,7 +12,7 @@ import {
   type Session,
   type Start,
 } from '../../../cli/connection/session.ts'
-import { formatUtcTime } from '../../../cli/output/ago.ts'
+import { formatUtcTime } from '../../../cli/output/format-ago.ts'
 import { formatTable } from '../../../cli/output/table.ts'
 import { UsageError } from '../../../config/option-parser.ts'
 import type { Experiment, Flag } from '../../../evaluation/model/model.ts'

@@ -8,10 +8,10 @@ import type { Flag } from '../../../evaluation/model/model.ts'
 import { parseClients } from '../../usage/model/clients.ts'
 import type { TakeCount } from '../../usage/model/read-counts.ts'
 import type { Usage } from '../../usage/model/usage.ts'
+import type { ComparedRollout } from './active-comparisons.ts'
 import type { Comparison } from './comparison.ts'
-import type { ComparedRollout } from './comparisons-in-force.ts'
 import type { OutcomeTracker } from './outcome-tracker.ts'
-import type { ReceivedData } from './received.ts'
+import type { ReceivedData } from './received-data.ts'
 
 /** Evaluations without exposures, and users without an event, from which on a comparison probably lacks data. */
 const evaluationsMin = 10

@@ -3,8 +3,8 @@ import { isCatchAll, lacksUserId } from '../../../evaluation/model/catch-all.ts'
 import type { Json, Rollout, Rule, Serve, Targeting } from '../../../evaluation/model/model.ts'
 import { bucketsCount } from '../../../evaluation/model/names.ts'
 import { sameJson } from '../../../evaluation/model/values/same-json.ts'
-import { readVarAttribute } from '../../../formats/json-logic/attribute-of.ts'
 import { translateExpression } from '../../../formats/json-logic/flagd-conditions.ts'
+import { readVarAttribute } from '../../../formats/json-logic/read-var-attribute.ts'
 
 /**
  * Translates flagd's `targeting` and default variant. A final catch-all becomes the default rule, because that is what

@@ -16,8 +16,8 @@ import {
   type Session,
   type Start,
 } from '../../../cli/connection/session.ts'
+import { formatWriteWarnings } from '../../../cli/output/format-write-warnings.ts'
 import { formatTable } from '../../../cli/output/table.ts'
-import { formatWriteWarnings } from '../../../cli/output/warnings-of.ts'
 import { UsageError } from '../../../config/option-parser.ts'
 import type { Flag, Guard, Rollout } from '../../../evaluation/model/model.ts'
 import { findDefaultRollout } from '../../../evaluation/model/served.ts'

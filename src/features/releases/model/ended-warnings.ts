@@ -7,7 +7,7 @@ import { listPendingSteps } from '../../../evaluation/model/pending-steps.ts'
 import { findDefaultRollout, listRunningRollouts } from '../../../evaluation/model/served.ts'
 import { sameJson } from '../../../evaluation/model/values/same-json.ts'
 import { joinPath } from '../../../evaluation/model/values/well-formed.ts'
-import { mayCompare } from '../../experiments/model/comparisons-in-force.ts'
+import { mayCompare } from '../../experiments/model/active-comparisons.ts'
 
 /** Warns of each environment in which a change takes the steps or the guards from a running release. */
 export function endedWarnings(before: FlagDefinition, after: FlagDefinition, nowMs: number): readonly Warning[] {

@@ -1,5 +1,5 @@
 import { staggerMs } from '../../../base/stagger-ms.ts'
-import type { ComparedRollout } from '../../experiments/model/comparisons-in-force.ts'
+import type { ComparedRollout } from '../../experiments/model/active-comparisons.ts'
 import type { GuardReport } from '../../experiments/model/guard-report.ts'
 import type { OutcomeTracker } from '../../experiments/model/outcome-tracker.ts'
 import { type FlagChange, planGuardStop } from './guard-stop.ts'

@@ -1,4 +1,4 @@
-import { formatName } from '../../../authoring/description/value-text.ts'
+import { formatName } from '../../../authoring/description/format-value.ts'
 import { joinWithAnd, pluralize } from '../../../authoring/description/words.ts'
 import { findSimilarEvent } from '../../../evaluation/model/values/similar-names.ts'
 

@@ -1,6 +1,6 @@
 import { useMemo, useState } from 'preact/hooks'
+import { formatInterval } from '../../../authoring/description/describe-wait.ts'
 import { formatMetricGuard } from '../../../authoring/description/guard-text.ts'
-import { formatInterval } from '../../../authoring/description/wait-text.ts'
 import { findAffectedEnvironments } from '../../../authoring/edits/affected.ts'
 import { releaseState } from '../../../authoring/releases/states.ts'
 import { clusterNow } from '../../../base/cluster-clock.ts'

@@ -3,7 +3,7 @@ import type { Evaluation, Json } from '../../../evaluation/model/model.ts'
 import { findIllFormed } from '../../../evaluation/model/values/well-formed.ts'
 import { parseDigits } from '../../../evaluation/model/values/whole-numbers.ts'
 import { evaluating } from '../../access/access.ts'
-import { restrictRuleset } from '../../access/ruleset-for.ts'
+import { restrictRuleset } from '../../access/restrict-ruleset.ts'
 import { joinWarnings } from '../../add-warning.ts'
 import type {
   ClientDeps,
@@ -19,8 +19,8 @@ import {
   toEvaluationRequest,
 } from '../../evaluation/client-route.ts'
 import { contextFromQuery } from '../../evaluation/context.ts'
+import { memoizeTexts } from '../../evaluation/memoize-texts.ts'
 import { reportMissingFlag } from '../../evaluation/native-evaluation.ts'
-import { memoizeTexts } from '../../evaluation/prepared-texts.ts'
 import { environmentWarning } from '../../evaluation/warnings.ts'
 import { missing } from '../../openapi/operation.ts'
 import type { Query } from '../../query.ts'

@@ -9,7 +9,7 @@ import { subjectWarning } from '../../../evaluation/model/intended-names.ts'
 import type { EvaluationContext } from '../../../evaluation/model/model.ts'
 import { evaluating } from '../../access/access.ts'
 import { getPermissions, requireRole } from '../../access/guard.ts'
-import { restrictRuleset } from '../../access/ruleset-for.ts'
+import { restrictRuleset } from '../../access/restrict-ruleset.ts'
 import { joinWarnings } from '../../add-warning.ts'
 import type {
   ClientDeps,

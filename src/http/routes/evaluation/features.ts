@@ -1,7 +1,7 @@
 import { z } from 'zod'
 import type { EvaluationContext } from '../../../evaluation/model/model.ts'
 import { evaluating } from '../../access/access.ts'
-import { restrictRuleset } from '../../access/ruleset-for.ts'
+import { restrictRuleset } from '../../access/restrict-ruleset.ts'
 import { evaluateFlags, whenCompiled } from '../../evaluation/all-flags.ts'
 import type { BulkFormat } from '../../evaluation/bulk-evaluation.ts'
 import { createBulkEvaluation } from '../../evaluation/bulk-evaluation.ts'

@@ -1,7 +1,7 @@
 import type { z } from 'zod'
 import type { EvaluationContext } from '../../../evaluation/model/model.ts'
 import { evaluatingOfrep } from '../../access/access.ts'
-import { restrictRuleset } from '../../access/ruleset-for.ts'
+import { restrictRuleset } from '../../access/restrict-ruleset.ts'
 import { joinWarnings } from '../../add-warning.ts'
 import type { Bulk } from '../../evaluation/all-flags.ts'
 import { evaluateFlags, notePoll, openBulk, whenCompiled } from '../../evaluation/all-flags.ts'

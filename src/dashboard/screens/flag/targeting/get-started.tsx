@@ -6,11 +6,11 @@ import { Card } from '../../../components/layout.tsx'
 import { NotLoaded } from '../../../components/states.tsx'
 import { useFeatures } from '../../../page-feature.ts'
 import { askedUsers } from '../../../state/asked-user.ts'
+import { createStoredSignal } from '../../../state/create-stored-signal.ts'
 import { environment, flags, hasPermission } from '../../../state/scope.ts'
-import { createStoredSignal } from '../../../state/stored.ts'
 import { texts } from '../../../texts.ts'
 import { flagPath } from '../../paths.ts'
-import { createInitialTarget } from './exceptions.tsx'
+import { createInitialTarget } from './individual-targets.tsx'
 import { setTargeting } from './set-targeting.ts'
 
 const t = texts.start

@@ -1,7 +1,7 @@
 import type { ComponentChildren } from 'preact'
 import { useLayoutEffect, useRef, useState } from 'preact/hooks'
 import { splitEnvironmentPath } from '../../../../authoring/description/part-labels.ts'
-import { describeIssue } from '../../../changes/issue-words.ts'
+import { describeIssue } from '../../../changes/describe-issue.ts'
 import { verdict } from '../../../state/drafts.ts'
 import { hasPermission } from '../../../state/scope.ts'
 import { texts } from '../../../texts.ts'

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { formatWarning } from '../../../src/authoring/description/warning-text.ts'
+import { formatWarning } from '../../../src/authoring/description/format-warning.ts'
 
 test.each([
   [

@@ -1,8 +1,8 @@
 import { isObject } from '../../base/is-object.ts'
 import type { Condition, Json, Operator } from '../../evaluation/model/model.ts'
-import { readVarAttribute } from './attribute-of.ts'
 import { isNumeric, item, moduloLogic } from './comparison-logic.ts'
 import { isText } from './is-text.ts'
+import { readVarAttribute } from './read-var-attribute.ts'
 
 /**
  * Restores a condition from the JsonLogic of our exports, so that people can edit it. An import would otherwise reject

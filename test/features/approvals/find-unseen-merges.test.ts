@@ -1,6 +1,6 @@
 import { expect, test, vi } from 'vitest'
+import { findUnseenMerges } from '../../../src/features/approvals/find-unseen-merges.ts'
 import { watchMerges } from '../../../src/features/approvals/merge-watch.ts'
-import { findUnseenMerges } from '../../../src/features/approvals/unseen-merges.ts'
 import { createTestMesh, idOf, type TestNode } from '../../catalog/testbed.ts'
 import { approvalsOf } from './approvals-of.ts'
 

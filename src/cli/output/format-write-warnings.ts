@@ -1,5 +1,5 @@
+import { formatWarnings } from '../../authoring/description/format-warning.ts'
 import { splitEnvironmentPath } from '../../authoring/description/part-labels.ts'
-import { formatWarnings } from '../../authoring/description/warning-text.ts'
 import type { Warning } from '../../authoring/warnings/warnings.ts'
 import { printable } from '../../base/text/printable.ts'
 import type { Flag } from '../../evaluation/model/model.ts'

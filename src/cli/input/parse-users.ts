@@ -1,4 +1,4 @@
-import { findLikelyJsonCause } from '../../base/json/likely-cause.ts'
+import { findLikelyJsonCause } from '../../base/json/find-likely-cause.ts'
 import { columnNames } from '../../base/text/column-name.ts'
 import { parseList } from '../../base/text/list-text.ts'
 import { UsageError } from '../../config/option-parser.ts'

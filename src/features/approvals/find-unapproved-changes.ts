@@ -9,7 +9,7 @@ import { affects, onlyPauses, segmentsUsedBy } from '../../catalog/writes/protec
 import type { FlagDefinition } from '../../evaluation/model/model.ts'
 import { extractStamp } from '../../evaluation/model/version-order.ts'
 import type { AppliedChange } from '../../evaluation/ruleset/ruleset.ts'
-import type { UnseenMerge } from './unseen-merges.ts'
+import type { UnseenMerge } from './find-unseen-merges.ts'
 
 /** A flag that is serving an unapproved change. */
 export interface UnapprovedChange extends UnseenMerge {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { suggestSizeReduction } from '../../../../src/evaluation/compile/check/size-advice.ts'
+import { suggestSizeReduction } from '../../../../src/evaluation/compile/check/suggest-size-reduction.ts'
 
 const long = 'a'.repeat(2_000)
 const ids = Array.from({ length: 500 }, (_, index) => `user-${index}`)

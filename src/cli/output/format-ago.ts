@@ -1,5 +1,5 @@
 import { clusterNow } from '../../base/cluster-clock.ts'
-import { formatUtc } from '../../base/text/utc-text.ts'
+import { formatUtc } from '../../base/text/format-utc.ts'
 
 /** Formats a duration in the largest useful unit. */
 function lasting(ms: number): string {

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { provideAllLibraries } from '../../../../src/evaluation/compile/all-libraries.ts'
-import { explainMismatch } from '../../../../src/evaluation/compile/conditions/mismatch.ts'
+import { explainMismatch } from '../../../../src/evaluation/compile/conditions/explain-mismatch.ts'
 import type { Json, Operator } from '../../../../src/evaluation/model/model.ts'
 
 provideAllLibraries()

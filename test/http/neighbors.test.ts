@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { createNeighborHeaders, isFromMesh } from '../../src/http/neighbours.ts'
+import { createNeighborHeaders, isFromMesh } from '../../src/http/neighbors.ts'
 import { livePeer, loneNode } from '../support/in-memory/node-view.ts'
 
 const id = 'a'.repeat(16)

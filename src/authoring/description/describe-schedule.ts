@@ -3,9 +3,9 @@ import { listPendingSteps } from '../../evaluation/model/pending-steps.ts'
 import { findDefaultRollout, listStepTimes } from '../../evaluation/model/served.ts'
 import { withEnvironmentSettings } from '../edits/with-settings.ts'
 import type { TimeText } from './definition-text.ts'
+import { describeWait } from './describe-wait.ts'
 import { describeGuard } from './guard-text.ts'
 import { describeSettings } from './settings-text.ts'
-import { describeWait } from './wait-text.ts'
 
 /** A step or a guard of a release. */
 export interface PlanLine {

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { z } from 'zod'
-import { toShapeIssues } from '../../../../src/evaluation/model/values/shape-issues.ts'
+import { toShapeIssues } from '../../../../src/evaluation/model/values/to-shape-issues.ts'
 
 test.each([
   [z.array(z.string()).min(1), [], 'must have at least 1 item'],

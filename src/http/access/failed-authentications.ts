@@ -1,7 +1,7 @@
 import { BoundedCache } from '../../base/cache/bounded-cache.ts'
 import { FlagsError } from '../../base/errors.ts'
 import { failingNetworksMax, failuresPerMinuteMax, rejectedSecretsMax } from '../../base/limits.ts'
-import { toNetwork } from '../../base/network-of.ts'
+import { toNetwork } from '../../base/to-network.ts'
 import { RateWindows } from './rate-limit.ts'
 
 /**

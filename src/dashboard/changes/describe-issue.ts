@@ -1,5 +1,5 @@
+import { formatWarning } from '../../authoring/description/format-warning.ts'
 import { pathLabel, splitEnvironmentPath, splitResourcePath } from '../../authoring/description/part-labels.ts'
-import { formatWarning } from '../../authoring/description/warning-text.ts'
 import { capitalize, isSentence } from '../../authoring/description/words.ts'
 import type { InputIssue } from '../../base/errors.ts'
 import { formatCount } from '../components/format.ts'

@@ -1,7 +1,7 @@
 import { SocketAddress } from 'node:net'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { fullIPv6, toNetwork } from '../../src/base/network-of.ts'
+import { fullIPv6, toNetwork } from '../../src/base/to-network.ts'
 
 test('the shortcut for full IPv6 addresses agrees with parsing them', () => {
   const groups = fc.array(fc.nat(0xffff), { minLength: 7, maxLength: 7 })

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { describeIssue, parseIssues } from '../../../src/dashboard/changes/issue-words.ts'
+import { describeIssue, parseIssues } from '../../../src/dashboard/changes/describe-issue.ts'
 
 test('issues of a flag appear in the words of the page, without paths and basis points', () => {
   const path = 'environments["eu.prod"].rules[1].serve.rollout.weights'

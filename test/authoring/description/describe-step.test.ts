@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { describeStep, locateStep } from '../../../src/authoring/description/step-words.ts'
+import { describeStep, locateStep } from '../../../src/authoring/description/describe-step.ts'
 import { explainEvaluation } from '../../../src/evaluation/compile/explain/explanation.ts'
 import type { EvaluationContext } from '../../../src/evaluation/model/model.ts'
 import { rulesetOf } from '../../evaluation/testbed.ts'

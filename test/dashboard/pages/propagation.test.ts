@@ -3,7 +3,7 @@ import type { MeshView } from '../../../src/dashboard/api/types.ts'
 
 vi.stubGlobal('document', Object.assign(new EventTarget(), { querySelector: () => null }))
 const { mesh } = await import('../../../src/dashboard/state/mesh.ts')
-const { arrivalText } = await import('../../../src/dashboard/state/travel.ts')
+const { arrivalText } = await import('../../../src/dashboard/state/propagation.ts')
 vi.unstubAllGlobals()
 
 test.each([
