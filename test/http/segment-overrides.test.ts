@@ -186,14 +186,12 @@ test('repointing a reference restarts neither an experiment, nor a guard, nor a 
   })
   await send('PATCH', '/flags/pay?environment=staging', { fallthrough: { rollout: { weights, guards, waitingSteps } } })
   const listComparisons = () =>
-    ruleset
-      .flags('default')
-      .flatMap((flag) =>
-        listFlagComparisons(flag, 'staging', {
-          findOrigin: storedOrigin(ruleset),
-          sha256: (text) => hash('sha256', text),
-        }),
-      )
+    ruleset.flags('default').flatMap((flag) =>
+      listFlagComparisons(flag, 'staging', {
+        findOrigin: storedOrigin(ruleset),
+        sha256: (text) => hash('sha256', text),
+      }),
+    )
   const before = listComparisons()
   expect(before).toHaveLength(3)
   await add('bob')
