@@ -2,6 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { createSeals } from '../../src/http/access/seals.ts'
 import { flags, foreign, segments } from './data-set.ts'
 import { fillReleases } from './fill-releases.ts'
+import { fillStaged } from './fill-staged.ts'
 import type { Recording } from './questions.ts'
 import { signIn } from './recordings.ts'
 import { runCommands } from './run-commands.ts'
@@ -50,6 +51,7 @@ export async function fill(url: string, admin: string): Promise<Filled> {
   const alerts = await fillAlerts(send)
   await fillRenames(send, url, admin)
   await fillReleases(url, admin)
+  await fillStaged(url, admin)
   return { keys, at, alerts }
 }
 

@@ -78,6 +78,7 @@ export async function askAll(url: string, recording: Recording): Promise<Respons
   await questioner.askDefaultAlgorithms()
   await questioner.askEmergency()
   await questioner.askReleases()
+  await questioner.askStaged()
   return questioner.answers
 }
 
@@ -301,6 +302,14 @@ class Questioner {
       await this.#write(`an import in ${namespace}`, { method: 'POST', path: `/import?namespace=${namespace}`, body })
       await this.#evaluateIn(namespace, 'production', keys, ' after an import')
     }
+  }
+
+  async askStaged(): Promise<void> {
+    // Data before 0.6.0 has no such flag.
+    if ((await this.#get('/flags/decided/experiment?namespace=staged')).status !== 200) return
+    await this.#get('/export?namespace=staged')
+    for (const environment of ['default', 'staging'])
+      await this.#evaluateIn('staged', environment, ['for-beta', 'measured'])
   }
 
   /** Requests created environments, freezes, key patterns, alerts and renamed flags. */

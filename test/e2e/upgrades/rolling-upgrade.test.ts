@@ -17,7 +17,11 @@ const countsMsMax = 5 * 60_000
 /** Acknowledged writes while a node is down, and again after its return. */
 const writesPerPhase = 40
 
-test.each(testedReleases)('a mesh of %s is upgraded node by node, then one node is rolled back', async (release) => {
+/** Prereleases of 0.6.0 have no recording, but must upgrade too. */
+const prereleases = process.env.CI_SHORT ? [] : ['4fd14aef', '4f12300c']
+const builds = [...testedReleases, ...prereleases]
+
+test.each(builds)('a mesh of %s is upgraded node by node, then one node is rolled back', async (release) => {
   const earlier = buildRelease(release)
   const cluster = uniqueCluster()
   const env = { FLAGS_MESH_KEY: randomBytes(32).toString('base64') }
