@@ -5,7 +5,7 @@ import { countersProfile } from '../replica/gossip/gossip-profile.ts'
 import type { CollectionEffects } from '../replica/ports.ts'
 import type { Retention } from '../replica/retention.ts'
 import { type GetRegister, parseCounterKey } from './counter-register.ts'
-import { countsKeptMs, isCovered, sliceOf } from './evaluations/slice.ts'
+import { countsKeptMs, isCovered, parseSliceKey } from './evaluations/slice.ts'
 
 export const usageName = 'usage'
 /** The counter kind under which nodes record webhook deliveries. */
@@ -19,7 +19,7 @@ export const sampleKind = 'sample'
  */
 const usageRetention: Retention = {
   hasDeletions: false,
-  keptMsOf,
+  getRetentionMs,
   isCounted: (key) => parseCounterKey(key).kind !== sampleKind,
   newestMax: usageRegistersMax,
   newestBytesMax: Number.POSITIVE_INFINITY,
@@ -48,8 +48,8 @@ export function usageCollection(effects: CollectionEffects): CollectionDeclarati
   return { name: usageName, effects, retention: usageRetention, profile: countersProfile }
 }
 
-function keptMsOf({ key }: RegisterHead, get: GetRegister): number {
-  const slice = sliceOf(key)
+function getRetentionMs({ key }: RegisterHead, get: GetRegister): number {
+  const slice = parseSliceKey(key)
   if (slice !== undefined) return isCovered(slice, get) ? slice.level.keptMs : countsKeptMs
   const { kind } = parseCounterKey(key)
   if (kind === sampleKind && get(key)?.value?.length !== 0) return Number.POSITIVE_INFINITY

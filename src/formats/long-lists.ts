@@ -1,7 +1,7 @@
 import { murmur32 } from '../base/hashing/hash.ts'
 import { flagBytesMax } from '../base/limits.ts'
 import { keySchema } from '../evaluation/model/schema.ts'
-import { digitsOf } from '../evaluation/model/values/whole-numbers.ts'
+import { replaceNonJson } from '../evaluation/model/values/whole-numbers.ts'
 import type { Translated, TranslatedDocument } from './read-vendor.ts'
 import { replaceComparisons } from './replace-comparisons.ts'
 
@@ -21,16 +21,16 @@ export function moveLongLists(document: TranslatedDocument): TranslatedDocument 
   const flags = document.flags.map((flag) => {
     let { definition } = flag
     for (const longListMin of longListMins) {
-      if (new TextEncoder().encode(JSON.stringify(definition, digitsOf)).length <= flagBytesMax) break
+      if (new TextEncoder().encode(JSON.stringify(definition, replaceNonJson)).length <= flagBytesMax) break
       const moved = new Map<string, string>()
       definition = replaceComparisons(definition, (comparison) => {
         if ((comparison.values ?? []).length < longListMin) return comparison
-        const text = JSON.stringify(comparison, digitsOf)
+        const text = JSON.stringify(comparison, replaceNonJson)
         const known = moved.get(text)
         if (known !== undefined) return { segment: known }
         let number = 1
-        while (keys.has(keyOf(flag, number))) number++
-        const key = keyOf(flag, number)
+        while (keys.has(buildSegmentKey(flag, number))) number++
+        const key = buildSegmentKey(flag, number)
         moved.set(text, key)
         keys.add(key)
         segments.push({ origin: flag.origin, definition: { key, if: comparison } })
@@ -43,7 +43,7 @@ export function moveLongLists(document: TranslatedDocument): TranslatedDocument 
 }
 
 /** Keys of segments allow fewer characters than those of flags. */
-function keyOf({ definition }: Translated, number: number): string {
+function buildSegmentKey({ definition }: Translated, number: number): string {
   const key = String(definition.key)
   const name = keySchema.safeParse(key).success ? key.slice(0, 110) : murmur32(key).toString(16)
   return `${name}-list-${number}`

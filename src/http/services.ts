@@ -23,10 +23,10 @@ import type { Callers } from './access/callers.ts'
 import type { Freshness } from './evaluation/freshness.ts'
 import type { Claim, ReportedSequences } from './evaluation/repeated-reports.ts'
 import type { Updates } from './follow/updates.ts'
-import type { NodeHeaders } from './neighbours.ts'
+import type { NodeHeaders } from './neighbors.ts'
 import type { CollectedRoute } from './openapi/route-collector.ts'
 import type { EventSink, NodeView } from './ports.ts'
-import type { PageHeaders } from './server/allow-browsers.ts'
+import type { CorsHeaders } from './server/allow-browsers.ts'
 import type { ErrorLog } from './server/error-log.ts'
 import type { FrameSender } from './server/read-frame.ts'
 import type { ReadQueues } from './server/read-queues.ts'
@@ -104,7 +104,7 @@ export interface NodeApi {
   readonly claim: Claim
   /** Remembers the number of clients beyond the end of a node. */
   readonly census?:
-    | Pick<ClientCensus, 'beforeStart' | 'feedFrom' | 'ofStopped' | 'hasLastOf' | 'listCrashed' | 'listGroups'>
+    | Pick<ClientCensus, 'beforeStart' | 'feedFrom' | 'ofStopped' | 'hasFinalCensus' | 'listCrashed' | 'listGroups'>
     | undefined
   /** Copies the database, with everything that the node serves. Missing if it stores nothing. */
   readonly backUp?: (() => Promise<FileHandle>) | undefined
@@ -123,7 +123,7 @@ export interface NodeApi {
    * Returns the claimed sender from the first bytes of a frame, null if it is not in this mesh, or undefined if more
    * bytes are needed.
    */
-  readonly bulkSenderOf: (beginning: Buffer) => FrameSender | null | undefined
+  readonly identifyBulkSender: (beginning: Buffer) => FrameSender | null | undefined
 }
 
 /** What routes can use. Each route picks the services that it needs. */
@@ -150,14 +150,14 @@ export interface RouteServices extends NodeApi {
   readonly peerHeaders: () => Readonly<Record<string, string>>
   /** Returns the token for the URL of the event stream, where clients cannot send a key. Undefined on an open node. */
   readonly streamToken: (caller: Caller | null) => string | undefined
-  readonly headersForPages: PageHeaders
+  readonly headersForPages: CorsHeaders
 
   readonly meter: EvaluationMeter
   readonly outcomes: OutcomeObserver
   readonly reports: ReportedSequences
 
   readonly freshness: Freshness
-  /** See neighbours.ts. */
+  /** See neighbors.ts. */
   readonly nodes: () => NodeHeaders
   readonly recent: RecentChanges
   readonly changes: ChangeRounds

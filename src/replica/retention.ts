@@ -1,4 +1,4 @@
-import { wallMsOf } from '../base/register.ts'
+import { stampToWallMs } from '../base/register.ts'
 import type { RegisterHead, RegisterRecord } from '../crdt/register.ts'
 
 /** Registers expire on the hour, so that nodes agree despite small clock skew. */
@@ -14,7 +14,7 @@ export interface Retention {
    * Returns the lifetime of a register in ms after its stamp, or Infinity. `get` reads other registers of the
    * collection.
    */
-  keptMsOf(register: RegisterHead, get: (key: string) => RegisterRecord | undefined): number
+  getRetentionMs(register: RegisterHead, get: (key: string) => RegisterRecord | undefined): number
   /** True for registers of which only the newest are kept. See `newest-window.ts`. */
   isCounted(key: string): boolean
   readonly newestMax: number
@@ -27,7 +27,7 @@ export interface Retention {
 export function keepAll(): Retention {
   return {
     hasDeletions: true,
-    keptMsOf: () => Number.POSITIVE_INFINITY,
+    getRetentionMs: () => Number.POSITIVE_INFINITY,
     isCounted: () => false,
     newestMax: Number.POSITIVE_INFINITY,
     newestBytesMax: Number.POSITIVE_INFINITY,
@@ -37,7 +37,7 @@ export function keepAll(): Retention {
 
 /** True if a register with the lifetime `keptMs` had expired at the last full hour before `wallMs`. */
 export function isExpired(record: Pick<RegisterHead, 'stamp'>, wallMs: number, keptMs: number): boolean {
-  return wallMsOf(record.stamp) < Math.floor(wallMs / expiryGridMs) * expiryGridMs - keptMs
+  return stampToWallMs(record.stamp) < Math.floor(wallMs / expiryGridMs) * expiryGridMs - keptMs
 }
 
 /** True while other nodes may still have registers that expired at the full hour. */

@@ -1,15 +1,15 @@
 import type { Warning } from '../authoring/warnings/warning.ts'
 import { nodeTime } from '../base/node-time.ts'
 import type { Steps } from '../base/pauses/steps.ts'
-import { firstNames } from '../base/text/list-text.ts'
+import { abbreviateList } from '../base/text/list-text.ts'
 import type { Permissions } from '../catalog/audit-log/permissions.ts'
 import type { Surroundings } from '../catalog/warnings/change-warnings.ts'
 import type { Existing } from '../evaluation/compile/check/check-references.ts'
-import { flagsThatNeed } from '../evaluation/model/dependents.ts'
-import { defaultEnvironment, pickTargeting, settingsIn } from '../evaluation/model/effective-settings.ts'
-import { renamedTo } from '../evaluation/model/former-key.ts'
+import { findTransitiveDependents } from '../evaluation/model/dependents.ts'
+import { defaultEnvironment, getEffectiveSettings, pickTargeting } from '../evaluation/model/effective-settings.ts'
+import { findRenameTarget } from '../evaluation/model/former-key.ts'
 import type { EnvironmentSettings, FlagDefinition, RolloutAlgorithm } from '../evaluation/model/model.ts'
-import { servedIn } from '../evaluation/model/served.ts'
+import { resolveDefaultResult } from '../evaluation/model/served.ts'
 import { sameJson } from '../evaluation/model/values/same-json.ts'
 import type { Sdks, SdkUses } from './sdk-uses.ts'
 import type { Mismatch } from './translate-closest.ts'
@@ -24,7 +24,7 @@ export function sdkWarnings(
   result: Existing,
   former: FlagDefinition = flag,
 ): readonly Warning[] {
-  return [...connected].flatMap(([environment, sdks]) => warningOf(flag, environment, sdks, result, former))
+  return [...connected].flatMap(([environment, sdks]) => buildWarning(flag, environment, sdks, result, former))
 }
 
 /** Warns that SDKs lose flags because a write changes a flag or segment on which these depend. */
@@ -37,8 +37,8 @@ export function* dependentSdkWarnings(
   for (const [namespace, changes] of Map.groupBy(write.changes, (change) => change.namespace)) {
     const connected = uses.connected(namespace, permissions)
     if (connected.size === 0 || changes.every(({ before }) => before === null)) continue
-    const dependents = yield* flagsThatNeed(write.stored, namespace, changes)
-    const flags = dependents.filter((flag) => renamedTo(flag) === undefined)
+    const dependents = yield* findTransitiveDependents(write.stored, namespace, changes)
+    const flags = dependents.filter((flag) => findRenameTarget(flag) === undefined)
     for (const [environment, all] of connected) {
       // Hidden environments all count as `default`.
       const distinct = new Map(all.map((sdks) => [sdks.server, sdks]))
@@ -70,12 +70,12 @@ function* lossesAmong(
   if (!first) return []
   const [{ key }, mismatch] = first
   const keys = Array.from(mismatches.keys(), (flag) => flag.key)
-  const loss = lossText([sdks], firstNames(keys, dependentsNamed), environment, mismatch)
+  const loss = lossText([sdks], abbreviateList(keys, dependentsNamed), environment, mismatch)
   return [{ code: 'SDK_UNSUPPORTED', path: '', message: `${loss} The reason for ${key}: ${mismatch.reason}.` }]
 }
 
 /** Returns one warning for all SDKs of an environment, because a rollout has only one algorithm. */
-function warningOf(
+function buildWarning(
   flag: FlagDefinition,
   environment: string,
   connected: readonly Sdks[],
@@ -88,7 +88,7 @@ function warningOf(
   const [first] = failing
   const mismatch = first?.findMismatch(isOn, result)
   if (!first || !mismatch) return []
-  const { targeting, pathOf } = settingsIn(flag, environment)
+  const { targeting, locate } = getEffectiveSettings(flag, environment)
   const { fallthrough } = targeting
   const isServed = ({ findMismatch }: Sdks, algorithm: RolloutAlgorithm) => {
     if (!fallthrough || !('rollout' in fallthrough)) return false
@@ -101,11 +101,14 @@ function warningOf(
     algorithm !== undefined
       ? `To fix this, use the algorithm "${algorithm}", which rebuckets users. ${settingAdvice(flag, first)}`
       : isConflict
-        ? `No bucketing algorithm works for the ${serversOf(connected)} SDKs at once.`
+        ? `No bucketing algorithm works for the ${formatServers(connected)} SDKs at once.`
         : `This is because ${mismatch.reason}.`
   // Responses omit the warnings that a flag already had, so this one must differ when it takes effect.
-  const isOnNow = (one: FlagDefinition) => servedIn(one, environment, nodeTime.wallMs()).enabled
-  const isEdited = !sameJson(pickTargeting(targeting), pickTargeting(settingsIn(former, environment).targeting))
+  const isOnNow = (one: FlagDefinition) => resolveDefaultResult(one, environment, nodeTime.wallMs()).enabled
+  const isEdited = !sameJson(
+    pickTargeting(targeting),
+    pickTargeting(getEffectiveSettings(former, environment).targeting),
+  )
   const isRepeated =
     isEdited &&
     mismatch.fallback !== undefined &&
@@ -117,7 +120,7 @@ function warningOf(
       ? 'This flag is still not fully supported. '
       : ''
   const message = `${start}${lossText(failing, flag.key, environment, mismatch)} ${advice}`
-  return [{ code: 'SDK_UNSUPPORTED', path: pathOf('fallthrough'), message, ...(algorithm && { algorithm }) }]
+  return [{ code: 'SDK_UNSUPPORTED', path: locate('fallthrough'), message, ...(algorithm && { algorithm }) }]
 }
 
 function lossText(
@@ -126,7 +129,7 @@ function lossText(
   environment: string,
   { isOmitted, fallback }: Mismatch,
 ): string {
-  const start = `Services that use ${serversOf(sdks)} SDKs will not receive ${flags} in ${environment}`
+  const start = `Services that use ${formatServers(sdks)} SDKs will not receive ${flags} in ${environment}`
   if (isOmitted) return `${start}, and will use the default in their code.`
   const served = fallback === undefined ? 'the default in their code to some' : `"${fallback}" to some or all`
   return `${start} exactly as configured, and will serve ${served} users instead.`
@@ -137,7 +140,7 @@ function settingAdvice({ namespace }: FlagDefinition, { algorithms: [algorithm] 
   return `To select it for all new percentages, run: flags-mesh default-algorithm ${algorithm}${place}`
 }
 
-function serversOf(sdks: readonly Sdks[]): string {
+function formatServers(sdks: readonly Sdks[]): string {
   return [...new Set(sdks.map(({ server }) => server))].join(' and ')
 }
 

@@ -1,8 +1,8 @@
 import type { Scope } from '../base/scope.ts'
 import { isOnAt } from '../evaluation/compile/time/schedule.ts'
-import { pickTargeting, settingsIn } from '../evaluation/model/effective-settings.ts'
+import { getEffectiveSettings, pickTargeting } from '../evaluation/model/effective-settings.ts'
 import type { Flag, FlagDefinition, Serve, Targeting } from '../evaluation/model/model.ts'
-import { weightsOf } from '../evaluation/model/served.ts'
+import { resolveWeights } from '../evaluation/model/served.ts'
 import { approximateFlag, findFallback } from '../formats/approximate-flag.ts'
 import type { SdkTranslator, TranslationSource } from './sdk-format.ts'
 
@@ -15,7 +15,7 @@ export interface Mismatch {
   readonly isOmitted?: boolean
 }
 
-export interface Closest<Item> {
+export interface ClosestTranslation<Item> {
   readonly item: Item
   /** Undefined if the translation is exact. */
   readonly mismatch?: Mismatch
@@ -37,7 +37,7 @@ export function translateClosest<Item>(
   root: Flag,
   scope: Scope,
   source: TranslationSource,
-): Closest<Item> | string {
+): ClosestTranslation<Item> | string {
   const parentMismatches = new Map<string, Mismatch | undefined>()
 
   function findParentMismatch(key: string): Mismatch | undefined {
@@ -51,10 +51,10 @@ export function translateClosest<Item>(
     return parentMismatches.get(key)
   }
 
-  function translateWithParents(flag: Flag): Closest<Item> | string {
+  function translateWithParents(flag: Flag): ClosestTranslation<Item> | string {
     const closest = translateAlone(format, flag, scope, source)
     if (typeof closest === 'string') return closest
-    const parent = format.parentsOf?.(closest.item).find(findParentMismatch)
+    const parent = format.listParents?.(closest.item).find(findParentMismatch)
     if (parent === undefined) return closest
     const current = resolveSettings(flag, scope.environment, source.nowMs)
     const fallback = findFallback(current)
@@ -77,7 +77,7 @@ function translateAlone<Item>(
   flag: Flag,
   scope: Scope,
   source: TranslationSource,
-): Closest<Item> | string {
+): ClosestTranslation<Item> | string {
   const exact = format.translate(flag, scope, source)
   if (typeof exact !== 'string') return { item: exact }
   const current = resolveSettings(flag, scope.environment, source.nowMs)
@@ -104,9 +104,9 @@ function resolveSettings(flag: Flag, environment: string, nowMs: number): Flag {
   function resolveServe(serve: Serve): Serve {
     if (!('rollout' in serve) || serve.rollout.curve === 'linear') return serve
     const { schedule: _s, curve: _c, ...rollout } = serve.rollout
-    return { rollout: { ...rollout, weights: weightsOf(serve, nowMs) } }
+    return { rollout: { ...rollout, weights: resolveWeights(serve, nowMs) } }
   }
-  const settings = settingsIn(flag, environment)
+  const settings = getEffectiveSettings(flag, environment)
   const { rules, fallthrough } = settings.targeting
   const { environments: _e, switchSchedule: _s, ...shared } = flag
   return {

@@ -1,11 +1,11 @@
-import { below, randomHex } from '../../src/base/random.ts'
+import { randomHex, randomInteger } from '../../src/base/random.ts'
 import { parseCounterKey, type RunId } from '../../src/counters/counter-register.ts'
 import type { Cell } from '../../src/counters/evaluations/cells.ts'
 import { EvaluationCounter } from '../../src/counters/evaluations/evaluation-counter.ts'
-import { sliceOf } from '../../src/counters/evaluations/slice.ts'
+import { parseSliceKey } from '../../src/counters/evaluations/slice.ts'
 import { Flush } from '../../src/counters/flush.ts'
 import { noStamp, type Stamp } from '../../src/crdt/stamp.ts'
-import { countsOf } from '../../src/features/usage/model/read-counts.ts'
+import { scanCounts } from '../../src/features/usage/model/read-counts.ts'
 import type { Collection } from '../../src/replica/ports.ts'
 import { AcknowledgedWrites } from './acknowledged-writes.ts'
 import type { SimNode } from './sim-node.ts'
@@ -107,8 +107,8 @@ export class CountedEvaluations extends AcknowledgedWrites {
     const { random } = this.#simulation
     const held = this.#counting.get(node)
     const counting = held?.life === node.life ? held : this.#begin(node)
-    const flag = `flag-${below(random, flagsMax)}`
-    counting.counter.add({ ...cell, flag }, 1 + below(random, 5))
+    const flag = `flag-${randomInteger(random, flagsMax)}`
+    counting.counter.add({ ...cell, flag }, 1 + randomInteger(random, 5))
   }
 
   #begin(node: SimNode): Counting {
@@ -121,7 +121,7 @@ export class CountedEvaluations extends AcknowledgedWrites {
         if (node.life !== counting.life || !node.isUp || this.#isStopped) return
         next(node.isPaused ? 1_000 : flush.run(node.now()))
       })
-    next(below(this.#simulation.random, 5_000))
+    next(randomInteger(this.#simulation.random, 5_000))
     return counting
   }
 
@@ -173,12 +173,12 @@ function sumsOf(node: SimNode): Map<RunId, number> {
   const usage = usageOf(node)
   const sums = new Map<RunId, number>()
   const [always, never] = [{ fromMs: 0, toMs: Number.POSITIVE_INFINITY }, Number.POSITIVE_INFINITY]
-  const runs = new Set(Array.from(usage.records(), ({ key }) => key).flatMap((key) => sliceOf(key)?.run ?? []))
+  const runs = new Set(Array.from(usage.records(), ({ key }) => key).flatMap((key) => parseSliceKey(key)?.run ?? []))
   for (const run of runs) {
     const records = [...usage.records()].filter(({ key }) => parseCounterKey(key).run === run)
-    const takerOf = () => (count: number) => void sums.set(run, (sums.get(run) ?? 0) + count)
-    const query = { ...always, hoursFromMs: never, minutesFromMs: never, nowMs: node.now().wallMs, takerOf }
-    for (const _ of countsOf({ records: () => records }, query));
+    const selectCell = () => (count: number) => void sums.set(run, (sums.get(run) ?? 0) + count)
+    const query = { ...always, hoursFromMs: never, minutesFromMs: never, nowMs: node.now().wallMs, selectCell }
+    for (const _ of scanCounts({ records: () => records }, query));
   }
   return sums
 }

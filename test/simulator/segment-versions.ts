@@ -1,10 +1,10 @@
 import { FlagsError } from '../../src/base/errors.ts'
-import { below, sample } from '../../src/base/random.ts'
+import { randomInteger, sample } from '../../src/base/random.ts'
 import { withoutProvenance } from '../../src/catalog/model/resource-change.ts'
-import { createSegmentModel, registersOf } from '../../src/catalog/model/resource-model.ts'
+import { buildRegisterChanges, createSegmentModel } from '../../src/catalog/model/resource-model.ts'
 import { identifyUnchangedParts, joinParts } from '../../src/catalog/model/segment-parts.ts'
 import type { SegmentDefinition } from '../../src/evaluation/model/model.ts'
-import { partKeyOf } from '../../src/evaluation/model/part-keys.ts'
+import { toPartKey } from '../../src/evaluation/model/part-keys.ts'
 import { sameJson } from '../../src/evaluation/model/values/same-json.ts'
 import type { NodeViews } from './node-views.ts'
 import type { SimNode } from './sim-node.ts'
@@ -13,7 +13,7 @@ import type { Simulation } from './simulation.ts'
 const namespace = 'default'
 /** An ordinary segment, and a long one with its parts. */
 const [ordinary, long] = ['ordinary', 'long']
-const parts = [0, 1, 2].map((index) => partKeyOf(long, index))
+const parts = [0, 1, 2].map((index) => toPartKey(long, index))
 
 /**
  * Changes an ordinary segment and the parts of a long one on all nodes. Checks after every change of a node that equal
@@ -58,7 +58,7 @@ export class SegmentVersions {
   }
 
   #next(): void {
-    this.#simulation.queue.after(20 + below(this.#simulation.random, 500), () => {
+    this.#simulation.queue.after(20 + randomInteger(this.#simulation.random, 500), () => {
       if (this.#isStopped) return
       const { random, running } = this.#simulation
       // Two nodes write at the same time, so most of these writes are concurrent.
@@ -69,7 +69,7 @@ export class SegmentVersions {
 
   #write(node: SimNode): void {
     const { random } = this.#simulation
-    const included = sample(random, ['a', 'b', 'c', 'd'], below(random, 5))
+    const included = sample(random, ['a', 'b', 'c', 'd'], randomInteger(random, 5))
     const { ruleset } = this.#views.of(node)
     if (!ruleset.segment(namespace, long)) {
       const any = parts.map((segment) => ({ segment }))
@@ -92,7 +92,7 @@ export class SegmentVersions {
       const { key, after } = change
       const others = othersOf(change)
       const authorship = { ...model.generation(namespace, key), by: 'sim', ...(others !== undefined && { others }) }
-      return registersOf(model, ruleset.segment(namespace, key), after, authorship)
+      return buildRegisterChanges(model, ruleset.segment(namespace, key), after, authorship)
     })
     try {
       if (registers.length > 0) node.write(registers)

@@ -1,4 +1,4 @@
-import { settingsIn } from '../../evaluation/model/effective-settings.ts'
+import { getEffectiveSettings } from '../../evaluation/model/effective-settings.ts'
 import type {
   EnvironmentSettings,
   FlagDefinition,
@@ -8,11 +8,11 @@ import type {
   SwitchStep,
   Weight,
 } from '../../evaluation/model/model.ts'
-import { rolloutIn, servedIn, weightsOf } from '../../evaluation/model/served.ts'
+import { findDefaultRollout, resolveDefaultResult, resolveWeights } from '../../evaluation/model/served.ts'
 import { sameJson } from '../../evaluation/model/values/same-json.ts'
 import { arrangeWeights } from './arrange-weights.ts'
 import { createSiblingRollout } from './rule-percentages.ts'
-import { withSettingsIn } from './with-settings.ts'
+import { withEnvironmentSettings } from './with-settings.ts'
 
 export interface ScheduledChange {
   readonly at: string
@@ -27,11 +27,11 @@ export function scheduleChange(
   { at, weights }: ScheduledChange,
 ): FlagDefinition {
   if (weights === 'off') return scheduleSwitch(flag, environment, { at, enabled: false })
-  const { switchSchedule, targeting } = settingsIn(flag, environment)
+  const { switchSchedule, targeting } = getEffectiveSettings(flag, environment)
   // A later launch may have needed no weights of its own so far. It has to keep its audience.
   const launches = switchSchedule
     .filter((step) => step.enabled && Date.parse(step.at) > Date.parse(at))
-    .map((step) => ({ at: step.at, weights: weightsOf(targeting.fallthrough, Date.parse(step.at)) }))
+    .map((step) => ({ at: step.at, weights: resolveWeights(targeting.fallthrough, Date.parse(step.at)) }))
   return [{ at, weights }, ...launches].reduce(
     (changed, step) => scheduleWeights(changed, environment, step),
     scheduleSwitch(flag, environment, { at, enabled: true }),
@@ -40,30 +40,33 @@ export function scheduleChange(
 
 /** Removes the change at a time. If it would have turned the flag on, the next change does so instead. */
 export function cancelChange(flag: FlagDefinition, environment: string, atMs: number): FlagDefinition {
-  const { switchSchedule } = settingsIn(flag, environment)
-  const rollout = rolloutIn(flag, environment)
+  const { switchSchedule } = getEffectiveSettings(flag, environment)
+  const rollout = findDefaultRollout(flag, environment)
   const isCanceled = ({ at }: { readonly at: string }) => Date.parse(at) === atMs
   const switches = switchSchedule.filter((step) => !isCanceled(step))
   const steps = rollout?.schedule?.filter((step) => !isCanceled(step)) ?? []
-  const rest = withSettingsIn(flag, environment, {
+  const rest = withEnvironmentSettings(flag, environment, {
     ...(switchSchedule.some(isCanceled) && toSwitchSettings(flag, environment, switches)),
     ...(rollout?.schedule?.some(isCanceled) && { fallthrough: toServe(rollout, steps) }),
   })
   const next = steps.find(({ at }) => Date.parse(at) > atMs)
-  const wasOn = next && servedIn(flag, environment, Date.parse(next.at)).enabled
+  const wasOn = next && resolveDefaultResult(flag, environment, Date.parse(next.at)).enabled
   return wasOn ? scheduleSwitch(rest, environment, { at: next.at, enabled: true }) : rest
 }
 
 /** Returns the times of the coming changes to the switch and the default rule, soonest first. */
 export function listChangeTimes(flag: FlagDefinition, environment: string, nowMs: number): readonly number[] {
-  const steps = [...settingsIn(flag, environment).switchSchedule, ...(rolloutIn(flag, environment)?.schedule ?? [])]
+  const steps = [
+    ...getEffectiveSettings(flag, environment).switchSchedule,
+    ...(findDefaultRollout(flag, environment)?.schedule ?? []),
+  ]
   return [...new Set(steps.map(({ at }) => Date.parse(at)))].filter((atMs) => atMs > nowMs).sort((a, b) => a - b)
 }
 
 function scheduleSwitch(flag: FlagDefinition, environment: string, step: SwitchStep): FlagDefinition {
-  if (servedIn(flag, environment, Date.parse(step.at)).enabled === step.enabled) return flag
-  const steps = insertStep(settingsIn(flag, environment).switchSchedule, step)
-  return withSettingsIn(flag, environment, toSwitchSettings(flag, environment, steps))
+  if (resolveDefaultResult(flag, environment, Date.parse(step.at)).enabled === step.enabled) return flag
+  const steps = insertStep(getEffectiveSettings(flag, environment).switchSchedule, step)
+  return withEnvironmentSettings(flag, environment, toSwitchSettings(flag, environment, steps))
 }
 
 /** Without `enabled`, an environment with no steps would inherit those of `default`. */
@@ -74,13 +77,13 @@ function toSwitchSettings(
 ): EnvironmentSettings {
   return steps.length > 0
     ? { switchSchedule: steps }
-    : { enabled: settingsIn(flag, environment).enabled, switchSchedule: undefined }
+    : { enabled: getEffectiveSettings(flag, environment).enabled, switchSchedule: undefined }
 }
 
 function scheduleWeights(flag: FlagDefinition, environment: string, { at, weights }: ScheduleStep): FlagDefinition {
-  const { targeting } = settingsIn(flag, environment)
-  const former = weightsOf(targeting.fallthrough, Date.parse(at))
-  const rollout = rolloutIn(flag, environment) ?? createSiblingRollout(former, targeting)
+  const { targeting } = getEffectiveSettings(flag, environment)
+  const former = resolveWeights(targeting.fallthrough, Date.parse(at))
+  const rollout = findDefaultRollout(flag, environment) ?? createSiblingRollout(former, targeting)
   const { schedule = [], curve, guards } = rollout
   const split = [former, rollout.weights, ...schedule.map((step) => step.weights)].find(({ length }) => length > 1)
   const arranged = arrangeWeights(weights, split ?? [])
@@ -94,7 +97,7 @@ function scheduleWeights(flag: FlagDefinition, environment: string, { at, weight
     return flag
   // Visitors without a user key get the last variation even at 0%, so "everyone" lists only one where it can.
   const step = { at, weights: curve === 'linear' || guards ? arranged : served }
-  return withSettingsIn(flag, environment, { fallthrough: toServe(rollout, insertStep(schedule, step)) })
+  return withEnvironmentSettings(flag, environment, { fallthrough: toServe(rollout, insertStep(schedule, step)) })
 }
 
 function toServe({ schedule: _, ...rollout }: Rollout, schedule: readonly ScheduleStep[]): Serve {

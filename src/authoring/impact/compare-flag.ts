@@ -1,11 +1,11 @@
 import { impactPeriodsMax } from '../../base/limits.ts'
 import type { Steps } from '../../base/pauses/steps.ts'
-import { firstNames } from '../../base/text/list-text.ts'
+import { abbreviateList } from '../../base/text/list-text.ts'
 import type { CompiledFlag } from '../../evaluation/compile/compiled-flag.ts'
 import { formatInstant } from '../../evaluation/compile/time/instant.ts'
 import type { Condition } from '../../evaluation/model/model.ts'
 import { withoutUndefined } from '../../evaluation/model/values/well-formed.ts'
-import { nameText } from '../description/value-text.ts'
+import { formatName } from '../description/format-value.ts'
 import { shorten } from '../description/words.ts'
 import { listAttributeTests, readAttributeName } from './attribute-tests.ts'
 import { listAudienceChanges } from './audience-changes.ts'
@@ -99,8 +99,8 @@ class FlagComparison {
       const found = yield* evaluateExamples(this.#flags, dimensions, atMs, budget)
       examples = examples.concat(found.examples)
       if (found.isComplete) continue
-      const names = firstNames(
-        dimensions.map(({ name }) => nameText(name)),
+      const names = abbreviateList(
+        dimensions.map(({ name }) => formatName(name)),
         5,
       )
       this.#gaps.add(

@@ -1,10 +1,10 @@
 import { mapInSteps, type Steps } from '../../base/pauses/steps.ts'
-import { subjectText } from '../../evaluation/compile/conditions/attribute.ts'
+import { stringifySubject } from '../../evaluation/compile/conditions/attribute.ts'
 import { toUserSet } from '../../evaluation/compile/conditions/segment-tests.ts'
 import type { FlagDefinition } from '../../evaluation/model/model.ts'
 import { toSharedKey } from '../../evaluation/model/override-keys.ts'
-import { partKeysOf } from '../../evaluation/model/part-keys.ts'
-import { nameText } from '../description/value-text.ts'
+import { readPartKeys } from '../../evaluation/model/part-keys.ts'
+import { formatName } from '../description/format-value.ts'
 import type { Budget } from './budget.ts'
 import type { Sides, Snapshot } from './snapshot.ts'
 
@@ -34,7 +34,7 @@ export class IdList {
 
   has(value: unknown): boolean {
     if (Array.isArray(value)) return value.some((item) => this.has(item))
-    const id = subjectText(value)
+    const id = stringifySubject(value)
     return id !== undefined && this.parts.some((part) => part.has(id))
   }
 
@@ -93,7 +93,7 @@ export class SegmentLists {
   *#compare(keys: Sides<string>, property: keyof typeof labels): Steps<readonly IdList[]> {
     const before = yield* readParts(this.#snapshots[0], keys[0], property)
     const after = yield* readParts(this.#snapshots[1], keys[1], property)
-    const name = nameText(toSharedKey(keys[0]))
+    const name = formatName(toSharedKey(keys[0]))
     return [before, yield* this.#subtract(after, before), yield* this.#subtract(before, after)]
       .map((parts, index) => new IdList('targetingKey', parts, `${labels[property][index]} segment ${name}`))
       .filter(({ size }) => size > 0)
@@ -136,6 +136,6 @@ function lookupCost(parts: Parts): number {
 }
 
 function readParts({ segments }: Snapshot, key: string, property: keyof typeof labels): Steps<Parts> {
-  const keys = [key, ...partKeysOf(segments.get(key) ?? {})]
+  const keys = [key, ...readPartKeys(segments.get(key) ?? {})]
   return mapInSteps(keys, (name) => toUserSet(segments.get(name)?.[property]))
 }

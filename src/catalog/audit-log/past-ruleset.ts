@@ -2,13 +2,13 @@ import { FlagsError } from '../../base/errors.ts'
 import { isObject } from '../../base/is-object.ts'
 import { pastReferencesMax } from '../../base/limits.ts'
 import type { Steps } from '../../base/pauses/steps.ts'
-import { recentDeletionMs, wallMsOf } from '../../base/register.ts'
+import { recentDeletionMs, stampToWallMs } from '../../base/register.ts'
 import { allNamespaces, partName, resourceKey } from '../../base/register-keys.ts'
 import { noStamp } from '../../crdt/stamp.ts'
-import { referencesOf } from '../../evaluation/model/dependents.ts'
+import { collectReferences } from '../../evaluation/model/dependents.ts'
 import type { FlagDefinition, SegmentDefinition } from '../../evaluation/model/model.ts'
-import { stampIn } from '../../evaluation/model/version-order.ts'
-import { type Generation, othersOf } from '../../evaluation/ruleset/registers.ts'
+import { extractStamp } from '../../evaluation/model/version-order.ts'
+import { digestUnchanged, type Generation } from '../../evaluation/ruleset/registers.ts'
 import { createRuleset, type RegisterValue, type Ruleset } from '../../evaluation/ruleset/ruleset.ts'
 import type { Collection } from '../../replica/ports.ts'
 import type { ResourceModel, Stored } from '../model/resource-model.ts'
@@ -20,7 +20,7 @@ import { overridingStops } from './past-stops.ts'
 export interface PastDeps<F extends FlagDefinition & Stored, S extends SegmentDefinition & Stored> {
   readonly flags: ResourceModel<FlagDefinition, F>
   readonly segments: ResourceModel<SegmentDefinition, S>
-  readonly log: Pick<ChangeLog, 'history' | 'entriesOf' | 'definitionBefore' | 'completeSinceMs' | 'environments'>
+  readonly log: Pick<ChangeLog, 'history' | 'readEntries' | 'definitionBefore' | 'completeSinceMs' | 'environments'>
   /** The current flags and segments. */
   readonly ruleset: Pick<Ruleset, 'namespaces' | 'startingOff'>
   readonly collection: Pick<Collection, 'get'>
@@ -57,7 +57,7 @@ export function* rulesetAt<F extends FlagDefinition & Stored, S extends SegmentD
     const steps = kind === 'flag' ? registersAt(deps.flags, deps, question) : registersAt(deps.segments, deps, question)
     past.apply(yield* steps)
     const definition = kind === 'flag' ? past.flag(namespace, name) : past.segment(namespace, name)
-    const { flags = [], segments = [] } = definition ? referencesOf(definition) : {}
+    const { flags = [], segments = [] } = definition ? collectReferences(definition) : {}
     note('flag', flags)
     note('segment', segments)
     if (reached.size > pastReferencesMax) {
@@ -102,7 +102,7 @@ export function* registersAt<D, T extends D & Stored>(
   const current = new Map((stored ? model.registerKeys(stored) : []).map((name) => [name, collection.get(name)]))
   const generation = model.generation(namespace, key)
   const history: LogEntry[] = []
-  for (const entry of log.entriesOf(namespace, model.kind, key)) {
+  for (const entry of log.readEntries(namespace, model.kind, key)) {
     history.push(entry)
     yield
   }
@@ -116,7 +116,7 @@ export function* registersAt<D, T extends D & Stored>(
   if (then.length === 0 && !isUnchanged) {
     const [first] = since
     if (isFirstLife(first, atMs, isComplete)) return []
-    const before = first?.before && (isComplete || wallMsOf(first.before) <= atMs) && log.definitionBefore(first)
+    const before = first?.before && (isComplete || stampToWallMs(first.before) <= atMs) && log.definitionBefore(first)
     if (!first || !isObject(before)) throw notRemembered(model.kind, key, first)
     for (const register of replacedBy(model, first, before)) registers.set(register.key, register)
   }
@@ -148,7 +148,7 @@ function replacedBy<D, T extends D & Stored>(
   const { birth = '', ended = '', parts = {} } = life ?? {}
   return model
     .split(parseLoggedDefinition<D>({ namespace, key }, definition), { birth, ended })
-    .map((register) => ({ ...register, stamp: parts[partName(register.key)] ?? stampIn(before ?? '') }))
+    .map((register) => ({ ...register, stamp: parts[partName(register.key)] ?? extractStamp(before ?? '') }))
 }
 
 /** Anyone with the mesh key could forge an entry of any shape. */
@@ -170,7 +170,7 @@ function isFirstLife(first: LogEntry | undefined, atMs: number, isComplete: bool
   if (isComplete) return true
   // By the time of a much later creation, its node may have forgotten an intervening deletion.
   const remembersDeletions = Date.parse(first.at) - atMs < recentDeletionMs
-  return remembersDeletions && first.life !== undefined && wallMsOf(first.life.ended) <= atMs
+  return remembersDeletions && first.life !== undefined && stampToWallMs(first.life.ended) <= atMs
 }
 
 function notRemembered(kind: string, key: string, oldest: LogEntry | undefined): FlagsError {
@@ -189,7 +189,10 @@ function writtenBy<D, T extends D & Stored>(
   const definition = parseLoggedDefinition<D>(entry, after)
   const life = entry.life ?? findGeneration(entry, history)
   const left = new Set(model.split(definition, life).map((register) => register.key))
-  const others = othersOf(life, new Map(named.map((name) => [partName(name), left.has(name) ? definition : null])))
+  const others = digestUnchanged(
+    life,
+    new Map(named.map((name) => [partName(name), left.has(name) ? definition : null])),
+  )
   const authorship = { ...life, by: actor.name, ...(others !== undefined && { others }) }
   return new Map(model.split(definition, authorship).map((register) => [register.key, register.value]))
 }

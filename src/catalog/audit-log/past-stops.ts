@@ -1,8 +1,8 @@
-import { registerKeyOf, resourceKey } from '../../base/register-keys.ts'
+import { resourceKey, toRegisterKey } from '../../base/register-keys.ts'
 import { settingsPart } from '../../evaluation/ruleset/flag-version.ts'
 import type { Generation } from '../../evaluation/ruleset/registers.ts'
 import type { RegisterValue } from '../../evaluation/ruleset/ruleset.ts'
-import { stopRegister } from '../../evaluation/ruleset/stops.ts'
+import { createStopRegister } from '../../evaluation/ruleset/stops.ts'
 import type { LogEntry } from './log-entry.ts'
 
 export interface PastFlag {
@@ -23,7 +23,7 @@ export interface PastFlag {
 export function overridingStops({ namespace, key, registers, since, current }: PastFlag): RegisterValue[] {
   const later = new Set<string>(since.map(({ version }) => version))
   const switchKey = (environment: string) =>
-    registerKeyOf(resourceKey('flag', namespace, key), settingsPart('switch', environment))
+    toRegisterKey(resourceKey('flag', namespace, key), settingsPart('switch', environment))
   // Each of these stops covers only its own environment.
   const except = registers
     .keys()
@@ -39,7 +39,7 @@ export function overridingStops({ namespace, key, registers, since, current }: P
       // A deleted switch is missing if its entry has expired.
       if ((registers.get(switchKey(environment))?.stamp ?? overridden) !== overridden) return []
       const name = { namespace, key, environment, id: `past-${environment}` }
-      return { ...stopRegister(name, { action: 'off', held: false, except }), stamp }
+      return { ...createStopRegister(name, { action: 'off', held: false, except }), stamp }
     }),
   )
 }

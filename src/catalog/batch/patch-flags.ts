@@ -1,11 +1,11 @@
-import { copied } from '../../authoring/edits/copy-settings.ts'
+import { copyToEnvironment } from '../../authoring/edits/copy-settings.ts'
 import type { Warning } from '../../authoring/warnings/warning.ts'
 import { FlagsError } from '../../base/errors.ts'
 import type { Steps, YieldEvery } from '../../base/pauses/steps.ts'
-import { defaultEnvironment, patchIn, settingsIn } from '../../evaluation/model/effective-settings.ts'
-import { renamedTo } from '../../evaluation/model/former-key.ts'
+import { defaultEnvironment, getEffectiveSettings, toFlagPatch } from '../../evaluation/model/effective-settings.ts'
+import { findRenameTarget } from '../../evaluation/model/former-key.ts'
 import type { FlagDefinition } from '../../evaluation/model/model.ts'
-import { flagReferences } from '../../evaluation/model/references.ts'
+import { collectFlagReferences } from '../../evaluation/model/references.ts'
 import type { Ruleset } from '../../evaluation/ruleset/ruleset.ts'
 import { placed } from '../model/broken-dependents.ts'
 import { environmentPatch } from '../model/environment-writes.ts'
@@ -13,7 +13,7 @@ import type { ResourceChange, Revision } from '../model/resource-change.ts'
 import { namedByPatch, namedByRequest, removesVariation, resolveEnvironment } from '../writes/declared-environments.ts'
 import { type FlagStore, followRename } from '../writes/flag-store.ts'
 import { parseForkKey } from '../writes/links/fork-keys.ts'
-import { type IntentOf, intentOfPatch } from '../writes/stops/intent.ts'
+import { type GetIntent, intentOfPatch } from '../writes/stops/intent.ts'
 import type { ApplyBatch, BatchWritten } from '../writes/types.ts'
 import type { WriteOptions } from '../writes/write-options.ts'
 
@@ -37,7 +37,7 @@ type Scope = WriteOptions & { readonly namespace: string }
 
 interface Edits {
   readonly patches: Patches
-  readonly intentOf: IntentOf
+  readonly getIntent: GetIntent
   readonly copy?: (flag: FlagDefinition) => FlagDefinition
 }
 
@@ -51,7 +51,7 @@ export async function patchFlags(
   const environment = resolveEnvironment(ruleset, options, Object.values(sent))
   const scope = { ...options, namespace, environment }
   const current = byCurrentKeys(ruleset, scope, sent)
-  const { patches, intentOf, copy } =
+  const { patches, getIntent, copy } =
     from === undefined
       ? await yieldEvery(planPatches(ruleset, scope, current))
       : planCopy(ruleset, scope, current, from)
@@ -69,7 +69,7 @@ export async function patchFlags(
     }
     return { kind: 'flag', namespace, key, revise }
   })
-  const written = await applyBatch(revisions, { ...options, intentOf, change: 'updated' })
+  const written = await applyBatch(revisions, { ...options, getIntent, change: 'updated' })
   if (from !== undefined)
     warnings.push(...written.changes.flatMap((change) => warnOfCopiedForks(change, from, environment)))
   return { ...written, value: { ...written.value, warnings: [...warnings, ...(written.value.warnings ?? [])] } }
@@ -89,13 +89,13 @@ function byCurrentKeys(ruleset: Ruleset, scope: Scope, sent: FlagPatches['patche
 function* planPatches(ruleset: Ruleset, scope: Scope, patches: Patches): Steps<Edits> {
   // The flags that depend on a renamed variation change in the same request.
   const changesVariations = patches.values().some(removesVariation)
-  const intents = new Map<string, ReturnType<IntentOf>>()
+  const intents = new Map<string, ReturnType<GetIntent>>()
   for (const [key, sent] of patches) {
-    const patch = patchIn(scope.environment, sent ?? {})
+    const patch = toFlagPatch(scope.environment, sent ?? {})
     intents.set(key, { ...intentOfPatch(patch, scope), named: namedByPatch(ruleset, scope, patch, changesVariations) })
     yield
   }
-  return { patches, intentOf: ({ key }) => intents.get(key) }
+  return { patches, getIntent: ({ key }) => intents.get(key) }
 }
 
 function planCopy(ruleset: Ruleset, scope: Scope, selected: Patches, from: string): Edits {
@@ -110,11 +110,11 @@ function planCopy(ruleset: Ruleset, scope: Scope, selected: Patches, from: strin
   if (!exists(from)) throw rejection('INVALID', 'query.from', `names "${from}", for which no flag has settings`)
   const named = namedByRequest(ruleset, scope)
   const isNew = !exists(to)
-  const allFlags = () => ruleset.flags(namespace).filter((flag) => !renamedTo(flag))
+  const allFlags = () => ruleset.flags(namespace).filter((flag) => !findRenameTarget(flag))
   return {
     patches: selected.size > 0 ? selected : new Map(allFlags().map(({ key }) => [key, {}])),
-    intentOf: () => ({ named }),
-    copy: (flag) => copied(flag, from, to, isNew),
+    getIntent: () => ({ named }),
+    copy: (flag) => copyToEnvironment(flag, from, to, isNew),
   }
 }
 
@@ -125,7 +125,7 @@ function warnOfCopiedForks(
   to = defaultEnvironment,
 ): readonly Warning[] {
   const listSegments = (flag: object | null) =>
-    flagReferences(settingsIn(flag as FlagDefinition, to).targeting).segments
+    collectFlagReferences(getEffectiveSettings(flag as FlagDefinition, to).targeting).segments
   const [former, next] = [listSegments(before), listSegments(after)]
   const replacedForks = [...former.keys()].filter((name) => !next.has(name)).map((name) => parseForkKey(name, to))
   const foreign = [...next.keys()].filter(

@@ -1,10 +1,14 @@
 import { completeSettings, findReplacedTargeting } from '../../authoring/edits/copy-settings.ts'
-import { withSettingsIn } from '../../authoring/edits/with-settings.ts'
+import { withEnvironmentSettings } from '../../authoring/edits/with-settings.ts'
 import { withOwnRenamed } from '../../authoring/warnings/renamed-variations.ts'
 import type { Warning } from '../../authoring/warnings/warning.ts'
 import type { InputIssue } from '../../base/errors.ts'
-import { defaultEnvironment, listFlagEnvironments, settingsIn } from '../../evaluation/model/effective-settings.ts'
-import { ownSettings } from '../../evaluation/model/environment-view.ts'
+import {
+  defaultEnvironment,
+  getEffectiveSettings,
+  listFlagEnvironments,
+} from '../../evaluation/model/effective-settings.ts'
+import { readOwnSettings } from '../../evaluation/model/environment-view.ts'
 import type { FlagPropertyName } from '../../evaluation/model/flag-properties.ts'
 import { definitionProperties, pickProperties, targetingProperties } from '../../evaluation/model/flag-properties.ts'
 import type { EnvironmentSettings, FlagDefinition, Json, Serve, Targeting } from '../../evaluation/model/model.ts'
@@ -69,7 +73,7 @@ export class FlagMerge {
 
     const warnings: Warning[] = []
     const isForPages = ({ availableTo }: FlagDefinition) => availableTo?.includes('page') ?? true
-    const isLiveElsewhere = this.#others.some((name) => canBeOn(settingsIn(stored, name)))
+    const isLiveElsewhere = this.#others.some((name) => canBeOn(getEffectiveSettings(stored, name)))
     if (isLiveElsewhere && !this.#sources.has(defaultEnvironment) && isForPages(flag) !== isForPages(stored)) {
       flag = withoutUndefined({ ...flag, availableTo: stored.availableTo })
       const message = 'was not changed, because it also applies to other environments. Change it with flags-mesh set'
@@ -82,20 +86,20 @@ export class FlagMerge {
       const inherited: Targeting = name === defaultEnvironment ? {} : flag
       const settings = renameVariations(redirect(completeSettings(file, source)), this.newNames)
       if (sameJson(settings, completeSettings(flag, name)) && hasOwnSwitch(flag, name)) continue
-      flag = withSettingsIn(flag, name, withoutInheritance(settings, inherited))
+      flag = withEnvironmentSettings(flag, name, withoutInheritance(settings, inherited))
       if (!canBeOn(settings) && settings.offVariation === undefined && inherited.offVariation !== undefined) {
         const message = `is inherited from default, so users get "${inherited.offVariation}" instead of the code's default`
         warnings.push({ code: 'PROPERTY_IGNORED', path: `${joinPath('environments', name)}.offVariation`, message })
       }
     }
     for (const name of this.#others) {
-      if (!declared.includes(name) && !ownSettings(stored.environments, name).fallthrough) continue
+      if (!declared.includes(name) && !readOwnSettings(stored.environments, name).fallthrough) continue
       const replaced = findReplacedTargeting(stored, flag, name)
       if ('offVariation' in replaced && replaced.offVariation === undefined)
         return {
           issue: { path: 'offVariation', message: `would also apply in ${name}, which has none. Set one there first` },
         }
-      flag = withSettingsIn(
+      flag = withEnvironmentSettings(
         flag,
         name,
         'fallthrough' in replaced ? { ...replaced, fallthrough: replaced.fallthrough ?? callersDefault } : replaced,
@@ -109,8 +113,8 @@ export class FlagMerge {
     const incoming = this.#file.variations
     // An environment that merely follows `default` also follows its values.
     const inUse = this.#others.map((name) =>
-      this.#sources.has(defaultEnvironment) && !canBeOn(ownSettings(stored.environments, name))
-        ? ownSettings(stored.environments, name)
+      this.#sources.has(defaultEnvironment) && !canBeOn(readOwnSettings(stored.environments, name))
+        ? readOwnSettings(stored.environments, name)
         : completeSettings(stored, name),
     )
     const used = new Set(inUse.flatMap((settings) => findServable(Object.keys(stored.variations), settings)))
@@ -126,7 +130,7 @@ export class FlagMerge {
       added.set(free, value)
     }
     // Another environment's file can also have variations that only a prerequisite refers to.
-    const isShared = this.#others.some((name) => ownSettings(stored.environments, name).fallthrough)
+    const isShared = this.#others.some((name) => readOwnSettings(stored.environments, name).fallthrough)
     const rest = (isShared ? Object.entries(stored.variations) : [...kept]).filter(([name]) => !added.has(name))
     // LaunchDarkly's SDKs identify variations by their position.
     const order = rest.length > 0 ? Object.keys(stored.variations) : []

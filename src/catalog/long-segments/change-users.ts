@@ -1,6 +1,6 @@
 import { FlagsError } from '../../base/errors.ts'
 import type { Segment } from '../../evaluation/model/model.ts'
-import { partKeyOf, partKeysOf } from '../../evaluation/model/part-keys.ts'
+import { readPartKeys, toPartKey } from '../../evaluation/model/part-keys.ts'
 import { type Revision, withoutProvenance } from '../model/resource-change.ts'
 import { joinParts, type SegmentBody, withParts } from '../model/segment-parts.ts'
 import { type UsersChange, withUsers } from '../model/user-lists.ts'
@@ -32,7 +32,7 @@ export async function changeUsers(
 ): Promise<ChangedUsers> {
   const { namespace, key } = named
   const stored = deps.ruleset.segment(namespace, key)
-  const hasParts = stored !== undefined && partKeysOf(stored).length > 0
+  const hasParts = stored !== undefined && readPartKeys(stored).length > 0
   // The store hides a segment that is itself a part.
   const getsParts = () =>
     stored &&
@@ -60,8 +60,8 @@ async function changeParts(
   options: WriteOptions,
 ): Promise<ChangedUsers> {
   const read = (name: string) => ruleset.segment(namespace, name)
-  const versionOf = () => ruleset.segmentVersion(namespace, key) as string
-  checkPreconditions({ kind: 'segment', key, before: { version: versionOf() } }, options)
+  const readVersion = () => ruleset.segmentVersion(namespace, key) as string
+  checkPreconditions({ kind: 'segment', key, before: { version: readVersion() } }, options)
   const bodies = changedBodies(read(key) as Segment, read, change)
   const revisions = [...bodies].map(
     ([name, body]): Revision => ({ kind: 'segment', namespace, key: name, revise: () => body }),
@@ -75,7 +75,7 @@ async function changeParts(
     return part && { ...part, included: [] }
   }
   const { included: _, ...rest } = joinParts(stored, withoutUsers)
-  const value = { ...rest, version: versionOf() }
+  const value = { ...rest, version: readVersion() }
   return {
     value,
     created: false,
@@ -94,13 +94,13 @@ function changedBodies(
   change: UsersChange,
 ): ReadonlyMap<string, SegmentBody> {
   const { key, included: own = [] } = stored
-  const parts = partKeysOf(stored).map(read)
+  const parts = readPartKeys(stored).map(read)
   const before = parts.map((part) => part?.included ?? [])
   // A segment without parts has the users itself.
   const lists = withUsers(before, { ...change, add: [...own, ...change.add] })
   const bodies = new Map<string, SegmentBody>()
   for (const [index, included] of lists.entries()) {
-    const name = partKeyOf(key, index)
+    const name = toPartKey(key, index)
     if (included !== before[index] || !parts[index]) bodies.set(name, { key: name, included })
   }
   if (lists.length > parts.length || own.length > 0) bodies.set(key, withParts(withoutProvenance(stored), lists.length))

@@ -1,10 +1,10 @@
-import { rolloutOf } from '../../authoring/edits/keep-hashes.ts'
+import { findRollout } from '../../authoring/edits/keep-hashes.ts'
 import { promoteCatchAll } from '../../authoring/edits/promote-catch-all.ts'
 import { createSiblingRollout, findBucket, findRuleIndex } from '../../authoring/edits/rule-percentages.ts'
-import { withSettingsIn } from '../../authoring/edits/with-settings.ts'
-import { defaultEnvironment, settingsIn } from '../../evaluation/model/effective-settings.ts'
+import { withEnvironmentSettings } from '../../authoring/edits/with-settings.ts'
+import { defaultEnvironment, getEffectiveSettings } from '../../evaluation/model/effective-settings.ts'
 import type { Condition, FlagDefinition, Rule, Serve, Targeting } from '../../evaluation/model/model.ts'
-import { weightsOf } from '../../evaluation/model/served.ts'
+import { resolveWeights } from '../../evaluation/model/served.ts'
 import { toBasisPoints } from '../../evaluation/model/values/percentage.ts'
 import { sameJson } from '../../evaluation/model/values/same-json.ts'
 import { applyMergePatch } from './merge-patch.ts'
@@ -21,14 +21,14 @@ export function applyRollout(
     const promoted = promoteCatchAll(flag, environment)
     return applyMergePatch(promoted, rolloutPatch(promoted, request, nowMs))
   }
-  const { rules = [] } = settingsIn(flag, environment).targeting
+  const { rules = [] } = getEffectiveSettings(flag, environment).targeting
   const index = findRuleIndex(rules, String(request.rule))
   const rule = rules[index]
   if (!rule) throw invalid('rule', `${request.rule} does not exist in ${environment}`)
   const edited = isAboutBucket(rule, request)
     ? resizeBucket(rules, rule, request)
     : rules.with(index, { ...rule, serve: splitRule(flag, rule, request, nowMs) })
-  return withSettingsIn(flag, environment, { rules: edited })
+  return withEnvironmentSettings(flag, environment, { rules: edited })
 }
 
 /** True if the request sets how many users match the rule, rather than how they are split. */
@@ -55,9 +55,9 @@ function resizeBucket(rules: readonly Rule[], rule: Rule, request: RolloutReques
 
 /** Edits what a rule serves as if it were the default rule. */
 function splitRule(flag: FlagDefinition, { serve }: Rule, request: RolloutRequest, nowMs: number): Serve {
-  const { targeting } = settingsIn(flag, request.environment)
+  const { targeting } = getEffectiveSettings(flag, request.environment)
   const { offVariation } = targeting
-  const [only, ...others] = weightsOf(serve, nowMs)
+  const [only, ...others] = resolveWeights(serve, nowMs)
     .map(({ variation }) => variation)
     .filter((name) => name !== (offVariation ?? 'off') && flag.variations[name] !== false)
   const variation = request.variation ?? (others.length === 0 ? only : undefined)
@@ -65,7 +65,7 @@ function splitRule(flag: FlagDefinition, { serve }: Rule, request: RolloutReques
   const patch = rolloutPatch(standIn, { ...request, variation, environment: defaultEnvironment }, nowMs)
   const former = 'jsonLogic' in serve ? {} : { fallthrough: serve }
   const { fallthrough: edited } = applyMergePatch(former, patch) as Required<Targeting>
-  const rollout = rolloutOf(edited)
+  const rollout = findRollout(edited)
   if (!rollout || 'rollout' in serve || request.algorithm || request.bucketBy) return edited
   return { rollout: { ...rollout, ...createSiblingRollout(rollout.weights, targeting) } }
 }

@@ -1,5 +1,5 @@
 import { parseRegisterKey, resourceKey } from '../../base/register-keys.ts'
-import { registerSchemaOf } from '../../base/register-schema.ts'
+import { readRegisterSchema } from '../../base/register-schema.ts'
 import { defaultEnvironment } from '../../evaluation/model/effective-settings.ts'
 import { splitFlag, splitSegment } from '../../evaluation/ruleset/registers.ts'
 import type { RegisterValue, Ruleset } from '../../evaluation/ruleset/ruleset.ts'
@@ -20,7 +20,7 @@ const beforeAll = '0'
 const noAuthor = { birth: '', ended: '' }
 
 export function isOfNewerSchema(value: Uint8Array | null | undefined): boolean {
-  return value ? registerSchemaOf(value) > schemaVersion : false
+  return value ? readRegisterSchema(value) > schemaVersion : false
 }
 
 /** The flags and segments that require a newer release, and the versions that this node serves instead. */
@@ -45,12 +45,12 @@ export class OutdatedResources {
       else if (!this.#registers.has(key)) added.add(key)
     }
     for (const key of added) this.#registers.add(key)
-    return this.#resourcesOf(added)
+    return this.#listResources(added)
   }
 
   /** Sorted by namespace and key. */
   list(): OutdatedResource[] {
-    return this.#resourcesOf(this.#registers)
+    return this.#listResources(this.#registers)
   }
 
   /** Returns the values that the ruleset serves for unreadable registers. Rulesets in other threads load them first. */
@@ -64,7 +64,7 @@ export class OutdatedResources {
     })
   }
 
-  #resourcesOf(registerKeys: ReadonlySet<string>): OutdatedResource[] {
+  #listResources(registerKeys: ReadonlySet<string>): OutdatedResource[] {
     const resources = new Map<string, OutdatedResource>()
     for (const registerKey of [...registerKeys].sort()) {
       const name = parseRegisterKey(registerKey)

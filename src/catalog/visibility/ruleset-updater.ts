@@ -1,12 +1,12 @@
 import { registersAtOnceMax } from '../../base/limits.ts'
 import type { Steps, YieldEvery } from '../../base/pauses/steps.ts'
-import { wallMsOf } from '../../base/register.ts'
+import { stampToWallMs } from '../../base/register.ts'
 import { isLogKey, isStopKey, parseRulesetKey, resourceKey } from '../../base/register-keys.ts'
 import type { AppliedChange, RegisterValue, Ruleset } from '../../evaluation/ruleset/ruleset.ts'
 import type { ChangedVersions } from '../../evaluation/ruleset/versions.ts'
 import type { Collection } from '../../replica/ports.ts'
 import { createSchedule, type DueChange, type Schedule, type ScheduleDeps } from '../model/schedule.ts'
-import { hasReferences, resourceOf } from '../writes/write-format.ts'
+import { hasReferences, identifyResource } from '../writes/write-format.ts'
 import { lacksReferences } from './lacks-references.ts'
 
 /** Changes this large are compiled before the first evaluation. A group commit is usually smaller. */
@@ -163,7 +163,7 @@ export class RulesetUpdater {
 
   /** Clients with the current root evaluated after the last write, so they know earlier scheduled changes. */
   #tellMissed(missed: readonly DueChange[]): void {
-    const lastMs = wallMsOf(this.#newest)
+    const lastMs = stampToWallMs(this.#newest)
     this.#tellScheduled(
       missed,
       missed.filter(({ atMs }) => atMs > lastMs),
@@ -294,7 +294,7 @@ class Listeners<News extends readonly unknown[]> {
 /** Returns the flag or segment of a register. Stops belong to their flag. */
 function findResource(registerKey: string): string | undefined {
   const name = isStopKey(registerKey) ? parseRulesetKey(registerKey) : undefined
-  return name?.kind === 'stop' ? resourceKey('flag', name.namespace, name.key) : resourceOf(registerKey)
+  return name?.kind === 'stop' ? resourceKey('flag', name.namespace, name.key) : identifyResource(registerKey)
 }
 
 function collectVersions(elapsed: readonly DueChange[]): ReadonlyMap<string, ChangedVersions> {

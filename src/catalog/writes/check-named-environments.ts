@@ -1,12 +1,12 @@
-import { findReplacedTargeting, targetingOf } from '../../authoring/edits/copy-settings.ts'
-import { withSettingsIn } from '../../authoring/edits/with-settings.ts'
-import { renamedVariations, withOwnRenamed, withRenamed } from '../../authoring/warnings/renamed-variations.ts'
+import { completeTargeting, findReplacedTargeting } from '../../authoring/edits/copy-settings.ts'
+import { withEnvironmentSettings } from '../../authoring/edits/with-settings.ts'
+import { findRenamedVariations, withOwnRenamed, withRenamed } from '../../authoring/warnings/renamed-variations.ts'
 import type { Warning } from '../../authoring/warnings/warning.ts'
 import { resourceKey } from '../../base/register-keys.ts'
-import { defaultEnvironment, settingsIn } from '../../evaluation/model/effective-settings.ts'
-import { renamedTo } from '../../evaluation/model/former-key.ts'
+import { defaultEnvironment, getEffectiveSettings } from '../../evaluation/model/effective-settings.ts'
+import { findRenameTarget } from '../../evaluation/model/former-key.ts'
 import type { FlagDefinition, Targeting } from '../../evaluation/model/model.ts'
-import { flagReferences } from '../../evaluation/model/references.ts'
+import { collectFlagReferences } from '../../evaluation/model/references.ts'
 import { canBeOn } from '../../evaluation/model/stop.ts'
 import { sameJson } from '../../evaluation/model/values/same-json.ts'
 import { joinPath } from '../../evaluation/model/values/well-formed.ts'
@@ -33,7 +33,7 @@ export function* checkNamedEnvironments(write: PendingWrite): Iterable<Finding |
   const losses = flags.flatMap(findVariationLoss)
   const deleted = new Set(write.changes.filter(({ after }) => !after).map(resourceId))
   for (const change of flags) {
-    const named = write.options.intentOf?.(change)?.named ?? nothingNamed
+    const named = write.options.getIntent?.(change)?.named ?? nothingNamed
     if (typeof named !== 'string') yield* findUnnamed(write, change, named, { losses, deleted })
     yield
   }
@@ -42,7 +42,7 @@ export function* checkNamedEnvironments(write: PendingWrite): Iterable<Finding |
 function findVariationLoss(change: ResourceChange): VariationLoss | [] {
   const [before, after] = [change.before as FlagDefinition | null, change.after as FlagDefinition]
   const lostNames = Object.keys(before?.variations ?? {}).filter((name) => !Object.hasOwn(after.variations, name))
-  return before && lostNames.length > 0 ? { change, lostNames, newNames: renamedVariations(before, after) } : []
+  return before && lostNames.length > 0 ? { change, lostNames, newNames: findRenamedVariations(before, after) } : []
 }
 
 function findUnnamed(
@@ -56,10 +56,10 @@ function findUnnamed(
   const reject = (paths: readonly string[], message: string) => [
     { change, faults: paths.map((path) => ({ path, message })) },
   ]
-  const pathOf = (name: string) => joinPath('environments', name)
+  const toPath = (name: string) => joinPath('environments', name)
   const unknown = named.environments.filter((name) => ruleset.environment(namespace, name) !== name)
-  if (unknown.length > 0) return reject(unknown.map(pathOf), `does not exist. Create it, or use ${known()}`)
-  if (!change.before || renamedTo(change.before) !== undefined) return []
+  if (unknown.length > 0) return reject(unknown.map(toPath), `does not exist. Create it, or use ${known()}`)
+  if (!change.before || findRenameTarget(change.before) !== undefined) return []
 
   const after = change.after as FlagDefinition
   const { before, usesRemoved } = applyLosses(change, losses)
@@ -75,7 +75,7 @@ function findUnnamed(
   const copy = (flag: FlagDefinition, name: string) => {
     const replaced = Object.entries(findReplacedTargeting(before, flag, name))
     const usable = replaced.filter(([property, value]) => value !== undefined && !isBroken({ [property]: value }))
-    return usable.length > 0 ? withSettingsIn(flag, name, Object.fromEntries(usable)) : flag
+    return usable.length > 0 ? withEnvironmentSettings(flag, name, Object.fromEntries(usable)) : flag
   }
   const declared = ruleset.startingOff(namespace).filter(isUnnamed)
   const keep = (flag: object) => declared.reduce(copy, restore(flag as FlagDefinition))
@@ -87,7 +87,7 @@ function findUnnamed(
       ...declared.filter((name) => !sameJson(servedSettings(before, name), servedSettings(result, name))),
     ]),
   ]
-  if (changing.length > 0) return reject(changing.map(pathOf), 'is missing, but would change. Add its settings')
+  if (changing.length > 0) return reject(changing.map(toPath), 'is missing, but would change. Add its settings')
 
   const topLevel = named.followsVariations
     ? Object.entries(findReplacedTargeting(before, after, defaultEnvironment))
@@ -126,13 +126,15 @@ function isSwitched(before: FlagDefinition, after: FlagDefinition): boolean {
 
 /** Returns the settings that decide what an environment serves. */
 function servedSettings(flag: FlagDefinition, environment: string): object {
-  const settings = settingsIn(flag, environment)
+  const settings = getEffectiveSettings(flag, environment)
   const { enabled, switchSchedule, targeting } = settings
-  return canBeOn(settings) ? { enabled, switchSchedule, ...targetingOf(settings) } : { off: targeting.offVariation }
+  return canBeOn(settings)
+    ? { enabled, switchSchedule, ...completeTargeting(settings) }
+    : { off: targeting.offVariation }
 }
 
 function usesDeleted(settings: Targeting, namespace: string, deleted: ReadonlySet<string>): boolean {
-  const references = flagReferences(settings)
+  const references = collectFlagReferences(settings)
   return (['flag', 'segment'] as const).some((kind) =>
     references[`${kind}s`].keys().some((key) => deleted.has(resourceKey(kind, namespace, key))),
   )

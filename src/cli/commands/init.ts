@@ -1,14 +1,14 @@
 import type { Command } from 'commander'
 import type { z } from 'zod'
-import { counted } from '../../authoring/description/words.ts'
+import { pluralize } from '../../authoring/description/words.ts'
 import { allNamespaces } from '../../base/register-keys.ts'
-import { firstNames, parseList } from '../../base/text/list-text.ts'
+import { abbreviateList, parseList } from '../../base/text/list-text.ts'
 import type { initReport } from '../../schemas/environments.ts'
 import type { ApiClient } from '../connection/api-client.ts'
-import { pathOf } from '../connection/api-client.ts'
+import { buildApiPath } from '../connection/api-client.ts'
 import { readAvailable } from '../connection/read-optional.ts'
 import { addConnectionOptions, reasonOption, type Start } from '../connection/session.ts'
-import { confirmed } from '../input/confirm.ts'
+import { requireConfirmation } from '../input/confirm.ts'
 
 type Report = z.infer<typeof initReport>
 
@@ -42,20 +42,20 @@ export function addInitCommand(program: Command, start: Start): void {
         const plan = await send({ dryRun: 'true' })
         const partial = await readPartialProtections(api, plan)
         for (const { environment, namespaces } of partial) {
-          const state = `${environment} is protected only in ${firstNames(namespaces, 10)}`
+          const state = `${environment} is protected only in ${abbreviateList(namespaces, 10)}`
           if (extendProtections) terminal.err(`${state}. The protection will cover all namespaces.\n`)
           else warn(`${state}. To cover all namespaces, run init with --extend-protections`)
         }
         if (dryRun) return print(plan, () => describePlan(plan))
         if (plan.namespaces.length > 0 && plan.environments.some(({ created }) => created)) {
           terminal.err(describePlan(plan))
-          await confirmed('Declare these environments?', terminal, yes)
+          await requireConfirmation('Declare these environments?', terminal, yes)
         }
         const report = await send({ reason })
         for (const { environment, approvals } of extendProtections ? partial : [])
           await api.request({
             method: 'PUT',
-            path: pathOf('protections', environment),
+            path: buildApiPath('protections', environment),
             query: { reason },
             body: JSON.stringify({ approvals }),
           })
@@ -82,9 +82,9 @@ async function readPartialProtections(api: ApiClient, plan: Report) {
 function describePlan({ environments, namespaces }: Report): string {
   const lines = environments.map(({ name, created, flags, on }) => {
     if (!created) return `  ${name}: already declared`
-    return `  ${name}: new${flags > 0 ? `; separate on/off state for ${counted(flags, 'flag')} (${on} on)` : ''}`
+    return `  ${name}: new${flags > 0 ? `; separate on/off state for ${pluralize(flags, 'flag')} (${on} on)` : ''}`
   })
   const effect =
     'Users keep getting the same values. Scripts that change flags without naming an environment will fail.'
-  return `${[`Plan for ${counted(namespaces.length, 'namespace')} and all future ones:`, ...lines, effect].join('\n')}\n`
+  return `${[`Plan for ${pluralize(namespaces.length, 'namespace')} and all future ones:`, ...lines, effect].join('\n')}\n`
 }

@@ -1,15 +1,15 @@
 import type { Command } from 'commander'
 import { changeVerb } from '../../authoring/description/entry-text.ts'
-import { counted } from '../../authoring/description/words.ts'
+import { pluralize } from '../../authoring/description/words.ts'
 import { clusterNow } from '../../base/cluster-clock.ts'
 import { allNamespaces } from '../../base/register-keys.ts'
-import { firstNames } from '../../base/text/list-text.ts'
-import { stopText } from '../../evaluation/model/stop.ts'
+import { abbreviateList } from '../../base/text/list-text.ts'
+import { describeStop } from '../../evaluation/model/stop.ts'
 import type { CompanyStatus } from '../../schemas/overview.ts'
 import type { ApiResponse } from '../../schemas/responses.ts'
 import { addConnectionOptions, type Start } from '../connection/session.ts'
-import { ago, utcTime } from '../output/ago.ts'
 import { entryDetails } from '../output/entry-details.ts'
+import { formatAgo, formatUtcTime } from '../output/format-ago.ts'
 import { formatTable } from '../output/table.ts'
 
 /** Rows of a section. `--json` has all. */
@@ -40,11 +40,11 @@ export function addStatusCommand(program: Command, start: Start): void {
       const sections = () => [
         section(
           'Stopped flags',
-          company.stops.map((stop) => [nameOf(stop), stopText(stop, utcTime(stop.at))]),
+          company.stops.map((stop) => [formatQualifiedKey(stop), describeStop(stop, formatUtcTime(stop.at))]),
         ),
         section(
           'Running releases',
-          company.releases.map((one) => [nameOf(one), one.environment, one.now, one.next ?? '']),
+          company.releases.map((one) => [formatQualifiedKey(one), one.environment, one.now, one.next ?? '']),
         ),
         section('Pending proposals', proposals.map(proposalRow)),
         section('Recent changes', changes.map(changeRow)),
@@ -62,29 +62,35 @@ function section(heading: string, rows: Rows): string {
   return `${heading}\n${formatTable(rows.slice(0, rowsMax).map((row) => ['', ...row]))}${rest}`
 }
 
-function nameOf({ namespace, key }: { readonly namespace?: string | undefined; readonly key: string }): string {
+function formatQualifiedKey({
+  namespace,
+  key,
+}: {
+  readonly namespace?: string | undefined
+  readonly key: string
+}): string {
   return namespace && namespace !== allNamespaces ? `${namespace}/${key}` : key
 }
 
 function proposalRow({ id, changes, state, createdAt, author }: ApiResponse<'proposal'>): readonly string[] {
   return [
-    firstNames(changes.map(nameOf), 3),
+    abbreviateList(changes.map(formatQualifiedKey), 3),
     state,
-    `${ago(clusterNow() - Date.parse(createdAt))} by ${author.name}`,
+    `${formatAgo(clusterNow() - Date.parse(createdAt))} by ${author.name}`,
     id,
   ]
 }
 
 function changeRow(entry: ApiResponse<'entry'>): readonly string[] {
-  const what = `${changeVerb(entry)} ${entry.kind} ${nameOf(entry)}`
-  return [ago(clusterNow() - Date.parse(entry.at)), entry.actor.name, what, entry.version, entryDetails(entry)]
+  const what = `${changeVerb(entry)} ${entry.kind} ${formatQualifiedKey(entry)}`
+  return [formatAgo(clusterNow() - Date.parse(entry.at)), entry.actor.name, what, entry.version, entryDetails(entry)]
 }
 
 function nodeRows({ self, members, ruleset, hints = [] }: ApiResponse<'mesh'>): Rows {
   const others = members.filter(({ id, state }) => id !== self.id && state !== 'left')
   const odd = others.filter(({ state, root }) => state !== 'alive' || root !== ruleset.root)
   return [
-    `${others.length - odd.length + 1} of ${counted(others.length + 1, 'node')} alive with the same flags`,
+    `${others.length - odd.length + 1} of ${pluralize(others.length + 1, 'node')} alive with the same flags`,
     ...odd.map(
       ({ name, address, state }) =>
         `${name || address} ${state === 'alive' ? 'last reported other flags' : `is ${state}`}`,

@@ -1,13 +1,13 @@
 import { isProduction } from '../../base/production.ts'
-import { firstNames } from '../../base/text/list-text.ts'
+import { abbreviateList } from '../../base/text/list-text.ts'
 import { printable } from '../../base/text/printable.ts'
-import { defaultEnvironment, settingsIn } from '../../evaluation/model/effective-settings.ts'
-import { renamedTo } from '../../evaluation/model/former-key.ts'
+import { defaultEnvironment, getEffectiveSettings } from '../../evaluation/model/effective-settings.ts'
+import { findRenameTarget } from '../../evaluation/model/former-key.ts'
 import type { Flag } from '../../evaluation/model/model.ts'
 import { canBeOn } from '../../evaluation/model/stop.ts'
 import type { ApiResponse } from '../../schemas/responses.ts'
 import { describeState } from '../output/flag-state.ts'
-import { type ApiClient, type ApiRequest, pathOf, reportTimeoutMs } from './api-client.ts'
+import { type ApiClient, type ApiRequest, buildApiPath, reportTimeoutMs } from './api-client.ts'
 
 /** With more environments, those with the same result share a line. */
 const linesMax = 8
@@ -30,9 +30,9 @@ export class Results {
   /** Takes a successful request. */
   take({ method, path, query = {}, body = '{}' }: ApiRequest, headers: Headers): void {
     if (query.dryRun) return
-    const listIn = (name: string) => headers.get(name)?.split(',') ?? []
-    for (const name of listIn('flags-environments')) this.#changed.add(decodeURIComponent(name))
-    for (const name of listIn('flags-changed')) {
+    const readListHeader = (name: string) => headers.get(name)?.split(',') ?? []
+    for (const name of readListHeader('flags-environments')) this.#changed.add(decodeURIComponent(name))
+    for (const name of readListHeader('flags-changed')) {
       const [namespace, key = ''] = name.split('/').map(decodeURIComponent)
       if (!path.startsWith('/environments') && path !== '/init') this.#written.push({ namespace, key })
     }
@@ -57,12 +57,12 @@ export class Results {
     )
     // The write has succeeded, also if its flag is deleted by now.
     const read = await Promise.all(names.map((name) => readFlag(api, name).catch(() => undefined)))
-    const found = read.filter((one) => one !== undefined).filter(({ flag }) => renamedTo(flag) === undefined)
+    const found = read.filter((one) => one !== undefined).filter(({ flag }) => findRenameTarget(flag) === undefined)
     const hasSeveralNamespaces = new Set(this.#written.map(({ namespace }) => namespace)).size > 1
     const lines = found.flatMap(({ flag, environments }) => {
       const name = hasSeveralNamespaces ? `${flag.key} (namespace ${flag.namespace})` : flag.key
       const prefix = found.length > 1 || hasSeveralNamespaces ? `${name} in ` : ''
-      return linesOf(flag, this.#shownOf(flag, environments)).map((line) => prefix + line)
+      return formatLines(flag, this.#pickEnvironments(flag, environments)).map((line) => prefix + line)
     })
     return lines.map((line) => `${printable(line)}\n`).join('')
   }
@@ -78,11 +78,11 @@ export class Results {
    * Returns the named and changed environments, or all if the user has named none. Without `init`, a name can be a
    * mistake. So if its environment is unchanged, this adds those in which the flag is on.
    */
-  #shownOf(flag: Flag, all: Environments): readonly string[] {
+  #pickEnvironments(flag: Flag, all: Environments): readonly string[] {
     const isInitialized = all.some(({ shared }) => shared)
     const isDoubtful = !isInitialized && this.#changed.isDisjointFrom(this.#named)
     const isShown = ({ name, startsOff }: Environments[number]) =>
-      this.#named.size === 0 ? startsOff || !isInitialized : isDoubtful && canBeOn(settingsIn(flag, name))
+      this.#named.size === 0 ? startsOff || !isInitialized : isDoubtful && canBeOn(getEffectiveSettings(flag, name))
     const others = all.filter(isShown).map(({ name }) => name)
     return [...new Set([...others, ...this.#changed]).difference(this.#named), ...this.#named]
   }
@@ -97,7 +97,7 @@ function isSame(name: FlagName, later: FlagName): boolean {
 async function readFlag(api: ApiClient, { namespace, key }: FlagName) {
   const read = <Body>(path: string) =>
     api.request({ method: 'GET', path, query: { namespace }, timeoutMs: reportTimeoutMs }) as Promise<Body>
-  const flag = await read<Flag>(pathOf('flags', key))
+  const flag = await read<Flag>(buildApiPath('flags', key))
   // Nodes of 0.3.0 and earlier have no such route.
   const named = [defaultEnvironment, ...Object.keys(flag.environments ?? {})].map((name) => ({
     name,
@@ -109,9 +109,9 @@ async function readFlag(api: ApiClient, { namespace, key }: FlagName) {
   return { flag, environments }
 }
 
-function linesOf(flag: Flag, environments: readonly string[]): readonly string[] {
+function formatLines(flag: Flag, environments: readonly string[]): readonly string[] {
   if (environments.length <= linesMax) return environments.map((name) => `${name}: ${describeState(flag, name)}`)
   const productionFirst = environments.toSorted((a, b) => Number(isProduction(b)) - Number(isProduction(a)))
   const byState = Map.groupBy(productionFirst, (name) => describeState(flag, name))
-  return Array.from(byState, ([state, names]) => `${firstNames(names, linesMax)}: ${state}`)
+  return Array.from(byState, ([state, names]) => `${abbreviateList(names, linesMax)}: ${state}`)
 }

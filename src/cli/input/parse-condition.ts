@@ -2,7 +2,7 @@ import { parseItems } from '../../base/text/list-text.ts'
 import { UsageError } from '../../config/option-parser.ts'
 import { operatorNames } from '../../evaluation/model/operator-names.ts'
 import { areSimilar } from '../../evaluation/model/values/similar-names.ts'
-import { ambiguousComma, comparedValues, parseValues } from '../../evaluation/model/values/typed-values.ts'
+import { explainAmbiguousComma, listComparedValues, parseValues } from '../../evaluation/model/values/typed-values.ts'
 import { findLongNumber, parseDefinition } from '../../evaluation/model/values/whole-numbers.ts'
 
 /** Operators as other languages write them. */
@@ -46,19 +46,19 @@ function isVersion(value: string | undefined): boolean {
  * Parses `country in DE,AT`, `segment KEY` or a JSON condition. Quoted values are strings, and so are all new values if
  * the flag's rules only compare that attribute with strings. Throws UsageError.
  */
-export function conditionOf(text: string, rules: unknown): unknown {
+export function parseCondition(text: string, rules: unknown): unknown {
   if (text.trimStart().startsWith('{')) return jsonCondition(text)
   const [, attribute, typed = '', list] = /^(\S+) +(\S+)(?: (.*))?$/s.exec(text.trim()) ?? []
   if (attribute === undefined) throw new UsageError(`Expected a quoted condition like "country in DE,AT", not ${text}.`)
-  const op = (isVersion(list) ? versionSymbols.get(typed) : undefined) ?? operatorOf(typed) ?? typed
+  const op = (isVersion(list) ? versionSymbols.get(typed) : undefined) ?? parseOperator(typed) ?? typed
   const meant = words.get(typed.toLowerCase()) ?? operatorNames.find((name) => areSimilar(name, typed))
-  if (attribute !== 'segment' && list !== undefined && operatorOf(typed) === undefined)
+  if (attribute !== 'segment' && list !== undefined && parseOperator(typed) === undefined)
     throw new UsageError(
       `"${typed}" is not an operator.${meant ? ` Use ${meant}.` : ''} All operators: ${operatorNames.filter((name) => !name.includes(':')).join(', ')}.`,
     )
   const isOperator = (operatorNames as readonly string[]).includes(typed)
   if (list === undefined) return attribute === 'segment' && !isOperator ? { segment: typed } : { attribute, op }
-  const values = parseValues(list, { op, known: comparedValues(rules, attribute) })
+  const values = parseValues(list, { op, known: listComparedValues(rules, attribute) })
   if (typeof values === 'string') throw new UsageError(`The value of ${attribute} ${op} ${values}, not ${list}.`)
   const hasTexts = values.some((value) => typeof value === 'string')
   if (op !== 'eqJson' && hasTexts && parseItems(list).some(({ separator }) => separator === ';'))
@@ -69,10 +69,10 @@ export function conditionOf(text: string, rules: unknown): unknown {
 }
 
 /** Warns about a valid condition that probably does not mean what the user intended. */
-export function conditionMistakes(text: string, rules: unknown): string[] {
+export function findConditionMistakes(text: string, rules: unknown): string[] {
   const [name = '', typed = '', ...values] = text.trim().split(/\s+/)
-  const comparison = { op: operatorOf(typed) ?? typed, known: comparedValues(rules, name) }
-  const comma = ambiguousComma(values.join(' '), comparison)
+  const comparison = { op: parseOperator(typed) ?? typed, known: listComparedValues(rules, name) }
+  const comma = explainAmbiguousComma(values.join(' '), comparison)
   const found = [...severalConditions(text), ...(comma === undefined ? [] : [`the value of ${name} ${typed} ${comma}`])]
   if (/^user(?:_?id)?$/i.test(name)) found.push(`${name} is an attribute. To match the user, use targetingKey`)
   if (name === 'segment' && values.length > 0)
@@ -80,7 +80,7 @@ export function conditionMistakes(text: string, rules: unknown): string[] {
   return found
 }
 
-function operatorOf(typed: string): string | undefined {
+function parseOperator(typed: string): string | undefined {
   return symbols.get(typed) ?? operatorNames.find((name) => name.toLowerCase() === typed.toLowerCase())
 }
 
@@ -99,7 +99,7 @@ function severalConditions(text: string): string[] {
     .split(/\s+/)
   const at = words.findIndex((word, index) => {
     const [attribute, operator = ''] = words.slice(index + 1)
-    return conjunctions.has(word.toLowerCase()) && (attribute === 'segment' || operatorOf(operator) !== undefined)
+    return conjunctions.has(word.toLowerCase()) && (attribute === 'segment' || parseOperator(operator) !== undefined)
   })
   const advice = conjunctions.get(words[at]?.toLowerCase() ?? '')
   return advice === undefined ? [] : [`${text} is one condition. ${advice}`]

@@ -1,8 +1,8 @@
 import type { Warning } from '../../authoring/warnings/warning.ts'
 import { BoundedCache } from '../../base/cache/bounded-cache.ts'
 import type { Scope } from '../../base/scope.ts'
-import { firstNames } from '../../base/text/list-text.ts'
-import { settingsIn } from '../../evaluation/model/effective-settings.ts'
+import { abbreviateList } from '../../base/text/list-text.ts'
+import { getEffectiveSettings } from '../../evaluation/model/effective-settings.ts'
 import type { FlagDefinition, Serve } from '../../evaluation/model/model.ts'
 import type { Ruleset } from '../../evaluation/ruleset/ruleset.ts'
 import { type AnonymousCount, type AnonymousCounter, addCount, noRequests } from './anonymous-count.ts'
@@ -47,13 +47,16 @@ export class AnonymousRequests implements AnonymousCounter {
   }
 
   /** Warns about per-user percentages in environments where most requests have no user. */
-  readonly warningsOf = (flag: FlagDefinition, view: { seesEnvironment(name: string): boolean }): readonly Warning[] =>
+  readonly findWarnings = (
+    flag: FlagDefinition,
+    view: { seesEnvironment(name: string): boolean },
+  ): readonly Warning[] =>
     this.#mostlyAnonymous().flatMap((requests) => {
       const { namespace, environment } = requests
       if (namespace !== flag.namespace || !view.seesEnvironment(environment)) return []
       const path = percentageByUser(flag, environment)
       if (path === undefined) return []
-      const message = `splits by user, but most browser and mobile requests in ${environment} have none, so they all get the same variation: ${adviceFor(requests)}`
+      const message = `splits by user, but most browser and mobile requests in ${environment} have none, so they all get the same variation: ${suggestFix(requests)}`
       return [{ code: 'SUBJECT_MISSING', path, message }]
     })
 
@@ -69,7 +72,7 @@ export class AnonymousRequests implements AnonymousCounter {
         })
         if (keys.length === 0) return []
         const place = namespace === 'default' ? environment : `${environment} of the namespace ${namespace}`
-        return `most browser and mobile requests in ${place} have no user, so the percentages of ${firstNames(keys, namedMax)} give them all the same variation: ${adviceFor(requests)}`
+        return `most browser and mobile requests in ${place} have no user, so the percentages of ${abbreviateList(keys, namedMax)} give them all the same variation: ${suggestFix(requests)}`
       })
   }
 
@@ -81,7 +84,7 @@ export class AnonymousRequests implements AnonymousCounter {
   }
 }
 
-function adviceFor({ hasSessions }: Requests): string {
+function suggestFix({ hasSessions }: Requests): string {
   return hasSessions
     ? 'split by user or else by session with --by targetingKey,sessionId'
     : 'send a user, or split by an attribute that they have with --by'
@@ -89,10 +92,10 @@ function adviceFor({ hasSessions }: Requests): string {
 
 /** Returns the path of the first percentage that needs a `targetingKey`, or undefined. */
 function percentageByUser(flag: FlagDefinition, environment: string): string | undefined {
-  const { targeting, pathOf } = settingsIn(flag, environment)
+  const { targeting, locate } = getEffectiveSettings(flag, environment)
   const index = (targeting.rules ?? []).findIndex(({ serve }) => needsUser(serve))
-  if (needsUser(targeting.fallthrough)) return pathOf('fallthrough')
-  return index < 0 ? undefined : `${pathOf('rules')}[${index}].serve`
+  if (needsUser(targeting.fallthrough)) return locate('fallthrough')
+  return index < 0 ? undefined : `${locate('rules')}[${index}].serve`
 }
 
 function needsUser(serve: Serve | undefined): boolean {

@@ -20,7 +20,7 @@ export function clientFamily(userAgent: string): string {
   return product.slice(0, familyCharactersMax) || 'unknown'
 }
 
-/** Returns the names under which the counters store a `clientLabel`: its family, and its key. */
+/** Returns the names under which the counters store a `buildClientLabel`: its family, and its key. */
 const clientNames = memoize(rememberedMax, (label: string): readonly string[] => {
   const { userAgent, service } = parseClientLabel(label)
   return [
@@ -84,13 +84,13 @@ export class FlagTally {
     this.#find(variation, reason).reported += count
   }
 
-  /** Takes a `clientLabel`. */
+  /** Takes a `buildClientLabel`. */
   noteClient(label: string): void {
     this.userAgent = label
     for (const name of clientNames(label)) {
       const client = this.#clients.get(name)
       if (client) client.isHere = true
-      else if (this.#hasPlaceFor(name)) this.#clients.set(name, { isHere: true, toldMs: Number.NEGATIVE_INFINITY })
+      else if (this.#canTrack(name)) this.#clients.set(name, { isHere: true, toldMs: Number.NEGATIVE_INFINITY })
     }
   }
 
@@ -127,7 +127,7 @@ export class FlagTally {
   }
 
   /** Keys and client families have separate limits, so that many libraries cannot crowd out a service. */
-  #hasPlaceFor(name: string): boolean {
+  #canTrack(name: string): boolean {
     const isService = name.startsWith(servicePrefix)
     let count = 0
     for (const other of this.#clients.keys()) if (other.startsWith(servicePrefix) === isService) count++

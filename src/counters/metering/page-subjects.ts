@@ -1,6 +1,6 @@
 import { murmur32 } from '../../base/hashing/hash.ts'
 import { hash } from '../../base/hashing/node-crypto.ts'
-import { networkOf } from '../../base/network-of.ts'
+import { toNetwork } from '../../base/to-network.ts'
 import type { EvaluationContext } from '../../evaluation/model/model.ts'
 import { canonicalJson } from '../../evaluation/model/values/canonical-json.ts'
 
@@ -35,7 +35,7 @@ export class PageSubjects {
     const hour = Math.floor(nowMs / hourMs)
     if (hour !== this.#hour) this.#table.fill(0)
     this.#hour = hour
-    const row = this.#claimRow(murmur32(networkOf(address), this.#seed) || 1)
+    const row = this.#claimRow(murmur32(toNetwork(address), this.#seed) || 1)
     const subjectHash = murmur32(subject, this.#seed) || 1
     for (let at = row + 1; at < row + rowLength; at++) {
       this.#table[at] ||= subjectHash
@@ -63,7 +63,7 @@ export type Visitor = readonly [address: string, subject: string]
 let last: { readonly context: EvaluationContext; readonly subject: string } | undefined
 
 /** Returns undefined for callers without a browser key. */
-export function visitorOf(trust: ReporterTrust | undefined, context: EvaluationContext): Visitor | undefined {
+export function identifyVisitor(trust: ReporterTrust | undefined, context: EvaluationContext): Visitor | undefined {
   if (trust?.pageAddress === undefined) return undefined
   // Uses the whole context, because a rollout can split by any attribute.
   if (last?.context !== context)
@@ -80,7 +80,7 @@ export interface ReporterTrust {
 }
 
 /** Returns the trust in a caller, or undefined if everything counts. */
-export function trustIn(
+export function assessTrust(
   caller: { readonly browser?: boolean | undefined; readonly environments?: readonly string[] | undefined } | null,
   address: string,
 ): ReporterTrust | undefined {
@@ -89,7 +89,7 @@ export function trustIn(
 }
 
 /** True if the key can access the environment of a count. */
-export function countsIn(trust: ReporterTrust | undefined, environment: string): boolean {
+export function mayCount(trust: ReporterTrust | undefined, environment: string): boolean {
   return trust?.environments?.includes(environment) ?? true
 }
 

@@ -1,7 +1,7 @@
 import { signal } from '@preact/signals'
-import { environmentsAffected } from '../../authoring/edits/affected.ts'
+import { findAffectedEnvironments } from '../../authoring/edits/affected.ts'
 import { clusterNow } from '../../base/cluster-clock.ts'
-import { settingsIn } from '../../evaluation/model/effective-settings.ts'
+import { getEffectiveSettings } from '../../evaluation/model/effective-settings.ts'
 import { canBeOn } from '../../evaluation/model/stop.ts'
 import type { FlagDefinition } from '../api/types.ts'
 import { texts } from '../texts.ts'
@@ -25,12 +25,12 @@ export function needsApproval(
   if (!after) return names.length > 0
   // Changes of a flag that is off take effect when it is turned on.
   const states = before && edit === 'indirect' ? [before, after] : [after]
-  const affected = before ? environmentsAffected(before, after, names, clusterNow()) : names
-  return affected.some((name) => states.some((flag) => canBeOn(settingsIn(flag, name))))
+  const affected = before ? findAffectedEnvironments(before, after, names, clusterNow()) : names
+  return affected.some((name) => states.some((flag) => canBeOn(getEffectiveSettings(flag, name))))
 }
 
 /** Returns what changes of an environment require, as a tooltip. */
-export function approvalsOf(environment: string): string | undefined {
+export function describeRequiredApprovals(environment: string): string | undefined {
   const count = protections.value.get(environment)
   return count === undefined ? undefined : texts.proposals.required(count)
 }

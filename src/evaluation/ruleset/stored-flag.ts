@@ -1,11 +1,11 @@
 import { memoize } from '../../base/cache/memoize.ts'
 import { environmentsMax } from '../../base/limits.ts'
-import { recentDeletionMs, wallMsOf } from '../../base/register.ts'
+import { recentDeletionMs, stampToWallMs } from '../../base/register.ts'
 import type { FlagPart } from '../../base/register-keys.ts'
 import { defaultEnvironment } from '../model/effective-settings.ts'
 import type { Targeting } from '../model/model.ts'
 import { definitionRegisterSchema, switchRegisterSchema, targetingRegisterSchema } from '../model/schema.ts'
-import { AssembledFlag, type DefinitionData, partsOf, type SwitchData, stampsOf } from './assemble-flag.ts'
+import { AssembledFlag, collectStamps, type DefinitionData, listParts, type SwitchData } from './assemble-flag.ts'
 import type { Generation } from './registers.ts'
 import { type FlagStop, noStops, type StoredStop } from './stops.ts'
 import { RegisterReader, StoredRegister } from './stored-register.ts'
@@ -51,8 +51,8 @@ export class StoredFlag {
   }
 
   /** True if the flag is the same whether or not it starts off in the environment. */
-  hasSwitchIn(environment: string): boolean {
-    return this.#registers.switches.has(environment) && this.assembled?.hasSwitchIn(environment) === true
+  hasOwnSwitch(environment: string): boolean {
+    return this.#registers.switches.has(environment) && this.assembled?.hasOwnSwitch(environment) === true
   }
 
   /** Returns a copy with a new register value. A stamp of '' removes the register completely. */
@@ -116,7 +116,7 @@ export class StoredFlag {
       birth: '',
       ended: [definition, onOff, targeting].reduce((newest, register) => later(newest, register?.stamp ?? ''), ''),
       parts: {},
-      gone: stampsOf(partsOf(this.#registers)),
+      gone: collectStamps(listParts(this.#registers)),
     }
   }
 
@@ -161,7 +161,7 @@ function dropOldTombstones(registers: Map<string, StoredRegister<unknown>>): voi
   for (const { stamp } of registers.values()) newest = later(newest, stamp)
   for (const [environment, { live, stamp }] of registers) {
     if (live || environment === defaultEnvironment) continue
-    if (wallMsOf(stamp) < wallMsOf(newest) - recentDeletionMs) registers.delete(environment)
+    if (stampToWallMs(stamp) < stampToWallMs(newest) - recentDeletionMs) registers.delete(environment)
   }
 }
 

@@ -1,12 +1,12 @@
 import { type Command, Option } from 'commander'
+import { describeSchedule } from '../../authoring/description/describe-schedule.ts'
 import { listChangedKeys } from '../../authoring/description/entry-text.ts'
-import { scheduleLines } from '../../authoring/description/schedule-lines.ts'
 import { clusterNow } from '../../base/cluster-clock.ts'
-import { firstNames } from '../../base/text/list-text.ts'
+import { abbreviateList } from '../../base/text/list-text.ts'
 import { printable } from '../../base/text/printable.ts'
 import { personPrefix } from '../../catalog/audit-log/log-entry.ts'
 import { CommandError } from '../../cli/command-error.ts'
-import { pathOf } from '../../cli/connection/api-client.ts'
+import { buildApiPath } from '../../cli/connection/api-client.ts'
 import { describeSearch } from '../../cli/connection/describe-search.ts'
 import {
   addConnectionOptions,
@@ -15,18 +15,18 @@ import {
   type Session,
   type Start,
 } from '../../cli/connection/session.ts'
-import { ago, utcTime } from '../../cli/output/ago.ts'
-import { restrictedPlace } from '../../cli/output/change-text.ts'
+import { describeRestrictionScope } from '../../cli/output/change-text.ts'
+import { formatAgo, formatUtcTime } from '../../cli/output/format-ago.ts'
+import { formatWriteWarnings } from '../../cli/output/format-write-warnings.ts'
 import { formatImpact } from '../../cli/output/impact-text.ts'
 import { describeReport, listPlannedChanges } from '../../cli/output/import-report.ts'
 import { formatPlan } from '../../cli/output/plan.ts'
 import { formatList } from '../../cli/output/table.ts'
 import type { Terminal } from '../../cli/output/terminal.ts'
-import { warningsOf } from '../../cli/output/warnings-of.ts'
 import { UsageError } from '../../config/option-parser.ts'
 import { sameJson } from '../../evaluation/model/values/same-json.ts'
 import type { ApiResponse } from '../../schemas/responses.ts'
-import { addsSteps, changedFlags } from './model/changed-flags.ts'
+import { addsSteps, listChangedFlags } from './model/list-changed-flags.ts'
 import { listEdits } from './model/list-edits.ts'
 import type { ProtectionList } from './schemas.ts'
 
@@ -62,7 +62,7 @@ export function addProtectCommand(program: Command, start: Start): void {
       }
       if (approvals === 0)
         throw new CommandError('--approvals must be at least 1. To require no approval, use --remove.')
-      const target = { path: pathOf('protections', environment), query: { namespace, reason } }
+      const target = { path: buildApiPath('protections', environment), query: { namespace, reason } }
       if (remove) {
         await api.request({ method: 'DELETE', ...target })
         return print({ removed: environment }, () => `Changes to ${environment} need no approval.\n`)
@@ -70,7 +70,7 @@ export function addProtectCommand(program: Command, start: Start): void {
       const response = await api.request({ method: 'PUT', ...target, body: JSON.stringify({ approvals }) })
       const made = response as Protection
       const people = made.approvals === 1 ? 'another person' : `${made.approvals} other people`
-      await print(made, () => `Changes to ${restrictedPlace(made)} need approval from ${people}.\n`)
+      await print(made, () => `Changes to ${describeRestrictionScope(made)} need approval from ${people}.\n`)
     }),
   )
 }
@@ -100,7 +100,7 @@ export function addProposalCommands(program: Command, start: Start): void {
     start(async ({ api, print, terminal }, id: string) => {
       const proposal = (await api.request({
         method: 'GET',
-        path: pathOf('proposals', id),
+        path: buildApiPath('proposals', id),
         optionalQuery: { impact: 'true' },
       })) as Proposal
       await print(proposal, () => describeProposal(proposal, terminal))
@@ -115,7 +115,7 @@ export function addProposalCommands(program: Command, start: Start): void {
       .option('--comment <text>', 'comment for the author')
       .action(
         start(async (session, id: string, { comment }: { readonly comment?: string }) => {
-          await decide(session, pathOf('proposals', id, verb), { body: JSON.stringify({ comment }) })
+          await decide(session, buildApiPath('proposals', id, verb), { body: JSON.stringify({ comment }) })
           if (verb === 'decline' && !comment?.trim())
             session.warn('the author will not know what to change. Run the command again with --comment')
         }),
@@ -127,13 +127,13 @@ export function addProposalCommands(program: Command, start: Start): void {
     .action(
       start((session, id: string, options: { readonly emergency?: boolean; readonly reason?: string }) => {
         const emergency = options.emergency ? 'true' : undefined
-        return decide(session, pathOf('proposals', id, 'apply'), { query: { emergency, reason: options.reason } })
+        return decide(session, buildApiPath('proposals', id, 'apply'), { query: { emergency, reason: options.reason } })
       }),
     )
 
   withId('withdraw', 'delete a proposal').action(
     start(async ({ api, print }, id: string) => {
-      await api.request({ method: 'DELETE', path: pathOf('proposals', id) })
+      await api.request({ method: 'DELETE', path: buildApiPath('proposals', id) })
       await print({ withdrawn: id }, () => `Withdrew ${id}.\n`)
     }),
   )
@@ -150,7 +150,9 @@ async function decide(
   const isOverruled = proposal.warnings?.some(({ code }) => code === 'STOP_HOLDS')
   const applied = isOverruled ? 'Applied, except where a switch-off overrides it.' : 'Applied.'
   await print(proposal, () =>
-    state === 'applied' ? `${applied}\n${warningsOf(proposal)}` : `The proposal is ${state}, with ${approvals}.\n`,
+    state === 'applied'
+      ? `${applied}\n${formatWriteWarnings(proposal)}`
+      : `The proposal is ${state}, with ${approvals}.\n`,
   )
 }
 
@@ -171,10 +173,10 @@ function proposalsTable(proposals: readonly Proposal[]): string {
       ...proposals.map(({ id, state, changes, environments, reason = '', createdAt, author }) => [
         id,
         state,
-        changes.length > 3 ? firstNames(listChangedKeys(changes), 1) : listChangedKeys(changes).join(),
+        changes.length > 3 ? abbreviateList(listChangedKeys(changes), 1) : listChangedKeys(changes).join(),
         [...new Set(environments.map(({ environment }) => environment))].join(),
         reason,
-        `${ago(clusterNow() - Date.parse(createdAt))} by ${author.name}`,
+        `${formatAgo(clusterNow() - Date.parse(createdAt))} by ${author.name}`,
       ]),
     ],
     'No open proposals.',
@@ -187,12 +189,12 @@ function complete(change: Proposal['changes'][number]) {
 }
 
 /** Describes the schedules that a proposal adds, as `release` does. */
-function plansOf(proposal: Proposal): readonly string[] {
+function describePlans(proposal: Proposal): readonly string[] {
   const start = { label: 'after the approval', atMs: clusterNow() }
-  return changedFlags(proposal)
+  return listChangedFlags(proposal)
     .filter((change) => addsSteps(change, 0))
     .map(({ after, environment }) =>
-      formatPlan(after.key, environment, scheduleLines(after, environment, start, utcTime)),
+      formatPlan(after.key, environment, describeSchedule(after, environment, start, formatUtcTime)),
     )
 }
 
@@ -207,7 +209,7 @@ function describeDormant({ changes }: Proposal): string {
 function describeProposal(proposal: Proposal, terminal: Terminal): string {
   const { url, state, author, reason, changes, warnings, opinions, required } = proposal
   const isByKey = author.id !== '' && !author.id.startsWith(personPrefix)
-  const countsOf = (kind: string) => {
+  const countChanges = (kind: string) => {
     const count = (change: string) => changes.filter((one) => one.kind === kind && one.change === change).length
     return { created: count('created'), updated: count('updated'), unchanged: 0, deleted: count('deleted') }
   }
@@ -218,11 +220,11 @@ function describeProposal(proposal: Proposal, terminal: Terminal): string {
   return [
     `${url}\n${state}, proposed by ${printable(author.name)}${reason === undefined ? '' : `: ${printable(reason)}`}\n`,
     formatImpact(proposal.impact),
-    ...plansOf(proposal),
+    ...describePlans(proposal),
     describeReport(
       {
-        flags: countsOf('flag'),
-        segments: countsOf('segment'),
+        flags: countChanges('flag'),
+        segments: countChanges('segment'),
         changes: listEdits(changes).map(complete),
         warnings,
       },

@@ -1,5 +1,5 @@
 import { withPart } from '../../authoring/edits/merge-edits.ts'
-import { pathIn } from '../../authoring/edits/parts.ts'
+import { toPartPath } from '../../authoring/edits/parts.ts'
 import { isObject } from '../../base/is-object.ts'
 import type { ChangeLog } from '../../catalog/audit-log/change-log.ts'
 import type { LogEntry } from '../../catalog/audit-log/log-entry.ts'
@@ -8,14 +8,14 @@ import type { ResourceChange } from '../../catalog/model/resource-change.ts'
 import { withoutProvenance } from '../../catalog/model/resource-change.ts'
 import { findWholeKey, joinParts } from '../../catalog/model/segment-parts.ts'
 import {
+  canBeEnabled,
   type Definitions,
   findUsedSegments,
-  isOnIn,
   listNestedSegments,
 } from '../../catalog/writes/protected-effects.ts'
-import { defaultEnvironment, pickTargeting, settingsIn } from '../../evaluation/model/effective-settings.ts'
+import { defaultEnvironment, getEffectiveSettings, pickTargeting } from '../../evaluation/model/effective-settings.ts'
 import type { FlagDefinition, Segment, SegmentDefinition } from '../../evaluation/model/model.ts'
-import { flagReferences, reachableFrom } from '../../evaluation/model/references.ts'
+import { collectFlagReferences, findReachable } from '../../evaluation/model/references.ts'
 import { sameJson } from '../../evaluation/model/values/same-json.ts'
 import type { ProposalStatus, ShownChange } from './ports.ts'
 
@@ -72,8 +72,8 @@ export class ServedBefore {
     const names = this.#proposal.environments.filter((one) => one.namespace === namespace).map((one) => one.environment)
     const isDefault = (name: string) => Number(name === defaultEnvironment)
     // Other environments can inherit the settings of `default`.
-    const ordered = names.toSorted((a, b) => isDefault(b) - isDefault(a)).filter((name) => isOnIn(after, name))
-    const turnedOn = ordered.filter((name) => !isOnIn(before, name))
+    const ordered = names.toSorted((a, b) => isDefault(b) - isDefault(a)).filter((name) => canBeEnabled(after, name))
+    const turnedOn = ordered.filter((name) => !canBeEnabled(before, name))
     if (turnedOn.length === 0) return change
     const history = this.#deps.log.history(namespace, 'flag', key, searchedEntriesMax)
     const found = turnedOn.map((name) => ({ name, served: lastServed(history, name) }))
@@ -121,8 +121,10 @@ export class ServedBefore {
 
   #refersTo(flag: FlagDefinition, namespace: string, segment: string): boolean {
     const names = this.#proposal.environments.map(({ environment }) => environment)
-    const named = names.flatMap((name) => [...flagReferences(settingsIn(flag, name).targeting).segments.keys()])
-    return reachableFrom(named, (key) => listNestedSegments(this.#deps.ruleset.segment(namespace, key))).has(segment)
+    const named = names.flatMap((name) => [
+      ...collectFlagReferences(getEffectiveSettings(flag, name).targeting).segments.keys(),
+    ])
+    return findReachable(named, (key) => listNestedSegments(this.#deps.ruleset.segment(namespace, key))).has(segment)
   }
 
   /** Returns a segment before the write `version`, or undefined if the log no longer has it. */
@@ -141,7 +143,7 @@ export class ServedBefore {
 function lastServed(history: readonly LogEntry[], environment: string): Served | undefined {
   const changes = history.filter(({ registers }) => registers.length > 0)
   const index = changes.findIndex(
-    ({ after }) => isObject(after) && isOnIn(after as unknown as FlagDefinition, environment),
+    ({ after }) => isObject(after) && canBeEnabled(after as unknown as FlagDefinition, environment),
   )
   const entry = changes[index]
   return entry && { flag: entry.after as FlagDefinition, until: changes[index - 1]?.version ?? '' }
@@ -149,10 +151,10 @@ function lastServed(history: readonly LogEntry[], environment: string): Served |
 
 /** Returns the flag with the targeting that an environment served. Null is a setting that it did not have. */
 function withServed(flag: FlagDefinition, environment: string, served: FlagDefinition | undefined): FlagDefinition {
-  const then = served ? pickTargeting(settingsIn(served, environment).targeting) : {}
-  const now = pickTargeting(settingsIn(flag, environment).targeting)
+  const then = served ? pickTargeting(getEffectiveSettings(served, environment).targeting) : {}
+  const now = pickTargeting(getEffectiveSettings(flag, environment).targeting)
   const names = [...new Set([...Object.keys(then), ...Object.keys(now)])] as (keyof typeof then)[]
   return names
     .filter((name) => !sameJson(then[name], now[name]))
-    .reduce((made, name) => withPart(made, pathIn(environment, name), then[name] ?? null), flag)
+    .reduce((made, name) => withPart(made, toPartPath(environment, name), then[name] ?? null), flag)
 }

@@ -1,14 +1,14 @@
 import type { onSendHookHandler } from 'fastify'
 import { z } from 'zod'
-import { isForPages } from '../../evaluation/model/available-to.ts'
-import { settingsIn } from '../../evaluation/model/effective-settings.ts'
+import { isAvailableToBrowsers } from '../../evaluation/model/available-to.ts'
+import { getEffectiveSettings } from '../../evaluation/model/effective-settings.ts'
 import type { Flag, Json } from '../../evaluation/model/model.ts'
-import { commonType } from '../../evaluation/model/values/typed-values.ts'
+import { findCommonType } from '../../evaluation/model/values/typed-values.ts'
 import { readingManifest } from '../../http/access/access.ts'
-import { scopeOfRequest } from '../../http/access/scope.ts'
+import { resolveRequestScope } from '../../http/access/scope.ts'
 import { addWarning } from '../../http/add-warning.ts'
 import type { CountDeps } from '../../http/compat/count-reported.ts'
-import { omittedFlagsReporter } from '../../http/compat/omitted-flags.ts'
+import { createOmittedFlagsReporter } from '../../http/compat/omitted-flags.ts'
 import type { PolledDeps } from '../../http/compat/polled-deps.ts'
 import { warnOfScope } from '../../http/evaluation/warnings.ts'
 import { key } from '../../http/schemas.ts'
@@ -30,23 +30,23 @@ interface ManifestFlag {
 const manifest: SdkTranslator<ManifestFlag> = {
   server: 'the OpenFeature CLI',
   translate: (flag, { environment }) => manifestFlag(flag, environment),
-  textOf: (item) => JSON.stringify(item),
+  serialize: (item) => JSON.stringify(item),
 }
 
 /** Returns the entry of a flag, or the reason why the generated code could not have a type or a default for it. */
 function manifestFlag(flag: Flag, environment: string): ManifestFlag | string {
   const { key, name, description, variations } = flag
-  const { offVariation = '' } = settingsIn(flag, environment).targeting
+  const { offVariation = '' } = getEffectiveSettings(flag, environment).targeting
   const defaultValue = Object.hasOwn(variations, offVariation) ? variations[offVariation] : undefined
   if (defaultValue === undefined) return 'it has no off variation, whose value would be the default'
-  const type = typeOf(flag)
+  const type = inferManifestType(flag)
   return type === undefined ? 'its variations have different types' : { key, name, type, description, defaultValue }
 }
 
 /** Uses the values, because the declared type of a flag can differ from them. */
-function typeOf({ variations }: Flag): ManifestFlag['type'] | undefined {
+function inferManifestType({ variations }: Flag): ManifestFlag['type'] | undefined {
   const values = Object.values(variations)
-  const type = commonType(values)
+  const type = findCommonType(values)
   if (type === 'number') return values.every(Number.isSafeInteger) ? 'integer' : 'float'
   return type === 'json' ? 'object' : type
 }
@@ -55,7 +55,7 @@ type Manifest = Pick<Translation<ManifestFlag>, 'environment' | 'missing' | 'ite
 
 /** Returns what the key of a web page may receive, because visitors can read the generated code. */
 function forPages({ environment, items, missing }: Manifest, flag: (key: string) => Flag | undefined): Manifest {
-  const isShown = ([key]: readonly [string, unknown]) => isForPages(flag(key) ?? { availableTo: ['server'] })
+  const isShown = ([key]: readonly [string, unknown]) => isAvailableToBrowsers(flag(key) ?? { availableTo: ['server'] })
   const shown = [...items].filter(isShown)
   return {
     environment,
@@ -78,7 +78,7 @@ const withMessage: onSendHookHandler = (_request, reply, payload, done) => {
  */
 export function manifestRoute(app: App, { catalog, documents, logger, meter, translations }: ManifestDeps): void {
   const book = translations.in(manifest)
-  const reportOmitted = omittedFlagsReporter((fields) =>
+  const reportOmitted = createOmittedFlagsReporter((fields) =>
     logger.warn(fields, 'omitted flags that the openfeature CLI does not support'),
   )
 
@@ -89,7 +89,7 @@ export function manifestRoute(app: App, { catalog, documents, logger, meter, tra
     schema: { querystring: z.strictObject({ namespace: key.optional(), environment: key.optional() }) },
     onSend: withMessage,
     async handler(request, reply) {
-      const scope = scopeOfRequest(request)
+      const scope = resolveRequestScope(request)
       warnOfScope(reply, meter, scope, catalog.ruleset)
       const all = await book.of(scope)
       const isForPage = !request.permissions.sees('definitions')

@@ -1,5 +1,5 @@
 import { Argument, type Command } from 'commander'
-import { pathOf } from '../../cli/connection/api-client.ts'
+import { buildApiPath } from '../../cli/connection/api-client.ts'
 import { addConnectionOptions, reasonOption, type Start } from '../../cli/connection/session.ts'
 import { formatTable } from '../../cli/output/table.ts'
 import { defaultAlgorithms } from './model/with-default-algorithm.ts'
@@ -18,16 +18,16 @@ export function addDefaultAlgorithmCommand(program: Command, start: Start): void
     start(async ({ api, print, namespace }, algorithm: string | undefined, { reason }: { reason?: string }) => {
       if (algorithm === undefined) {
         const response = await api.request({ method: 'GET', path: '/default-algorithms', query: { namespace } })
-        return print(response, () => tableOf(response as AlgorithmList))
+        return print(response, () => formatAlgorithms(response as AlgorithmList))
       }
-      const path = pathOf('default-algorithms', namespace ?? 'default')
+      const path = buildApiPath('default-algorithms', namespace ?? 'default')
       const setting = await api.request({ method: 'PUT', path, query: { reason }, body: JSON.stringify({ algorithm }) })
       await print(setting, () => `New percentages use the algorithm ${algorithm}. Existing ones keep their users.\n`)
     }),
   )
 }
 
-function tableOf({ algorithms }: AlgorithmList): string {
+function formatAlgorithms({ algorithms }: AlgorithmList): string {
   if (algorithms.length === 0) return 'New percentages use the algorithm flags.\n'
   return formatTable([
     ['NAMESPACE', 'ALGORITHM', 'BY'],

@@ -1,4 +1,4 @@
-import { wallMsOf } from '../../base/register.ts'
+import { stampToWallMs } from '../../base/register.ts'
 import { parseRegisterKey, resourceKey } from '../../base/register-keys.ts'
 import { unrestricted } from '../../catalog/audit-log/permissions.ts'
 import { formatInstant } from '../../evaluation/compile/time/instant.ts'
@@ -7,7 +7,7 @@ import type { Flag } from '../../evaluation/model/model.ts'
 import { secrets } from '../../node/crypto.ts'
 import type { NodeServices } from '../../node/feature.ts'
 import { continuesRun, type FinalReport, type FinalResult, FinalResults, hasComparison } from './final-results.ts'
-import { experimentIn } from './model/comparison.ts'
+import { findExperimentComparison } from './model/comparison.ts'
 import type { ExperimentReport } from './model/experiment-report.ts'
 import { hasSplit } from './model/plan-start.ts'
 import type { KeptOutcomes } from './outcomes.ts'
@@ -94,10 +94,10 @@ export class EndedExperiments {
       const before = kind === 'flag' ? (log.definitionBefore(entry) as Flag | null) : null
       if (!before?.experiment || !life?.birth) continue
       const [saved] = this.#results.list(namespace, key, [])
-      if (saved && Date.parse(saved.report.endedAt) >= wallMsOf(version)) continue
-      const createdAt = formatInstant(wallMsOf(life.birth))
+      if (saved && Date.parse(saved.report.endedAt) >= stampToWallMs(version)) continue
+      const createdAt = formatInstant(stampToWallMs(life.birth))
       this.#running.set(resourceKey('flag', namespace, key), { ...before, namespace, key, createdAt })
-      this.#noteChange(entry, wallMsOf(version))
+      this.#noteChange(entry, stampToWallMs(version))
     }
   }
 
@@ -149,5 +149,5 @@ export class EndedExperiments {
 }
 
 function identifyExperiment(flag: Flag | undefined, environment: string): string | undefined {
-  return flag && experimentIn(flag, environment, secrets.sha256)?.id
+  return flag && findExperimentComparison(flag, environment, secrets.sha256)?.id
 }

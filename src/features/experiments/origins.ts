@@ -1,10 +1,10 @@
-import { wallMsOf } from '../../base/register.ts'
+import { stampToWallMs } from '../../base/register.ts'
 import type { ChangeLog } from '../../catalog/audit-log/change-log.ts'
 import type { LogEntry } from '../../catalog/audit-log/log-entry.ts'
 import { formatInstant } from '../../evaluation/compile/time/instant.ts'
 import { defaultEnvironment } from '../../evaluation/model/effective-settings.ts'
 import type { Flag } from '../../evaluation/model/model.ts'
-import { formerKeyIn } from '../../evaluation/model/rename-reason.ts'
+import { parseFormerKey } from '../../evaluation/model/rename-reason.ts'
 import type { LastWrites } from '../../evaluation/ruleset/assemble-flag.ts'
 import type { Lineage } from '../../evaluation/ruleset/envelope.ts'
 import type { PartStamps } from '../../evaluation/ruleset/flag-version.ts'
@@ -13,7 +13,7 @@ import type { Ruleset } from '../../evaluation/ruleset/ruleset.ts'
 import type { FindOrigin } from './model/comparison.ts'
 import { storedOrigin } from './model/comparison.ts'
 
-type Log = Pick<ChangeLog, 'entriesOf'>
+type Log = Pick<ChangeLog, 'readEntries'>
 
 /**
  * A rename rewrites all registers under a new key. The returned function looks up the earlier key and writes in the
@@ -23,7 +23,7 @@ export function originBeforeRenames(ruleset: Pick<Ruleset, 'lastWrites'>, log: L
   const renames = new WeakMap<Flag, readonly Rename[]>()
   return (flag, environment) => {
     let origin = storedOrigin(ruleset)(flag, environment)
-    for (const { stamp, parts, ...former } of renames.getOrInsertComputed(flag, () => renamesOf(flag, log))) {
+    for (const { stamp, parts, ...former } of renames.getOrInsertComputed(flag, () => listRenames(flag, log))) {
       const before = (part: keyof Omit<LastWrites, keyof Lineage>, written = origin[part]) =>
         written === stamp
           ? (parts[settingsPart(part, environment)] ?? parts[settingsPart(part, defaultEnvironment)])
@@ -46,18 +46,18 @@ interface Rename extends Pick<Flag, 'key' | 'createdAt'> {
 }
 
 /** Returns the renames that led to a key, the newest first. */
-function renamesOf(
+function listRenames(
   { namespace, key, createdAt }: Pick<Flag, 'namespace' | 'key' | 'createdAt'>,
   log: Log,
 ): readonly Rename[] {
   const find = (name: string, matches: (entry: LogEntry) => boolean) =>
-    Iterator.from(log.entriesOf(namespace, 'flag', name)).find(matches)
-  const birth = find(key, ({ version }) => wallMsOf(version) >= Date.parse(createdAt))
-  const formerKey = formerKeyIn(birth?.reason)
+    Iterator.from(log.readEntries(namespace, 'flag', name)).find(matches)
+  const birth = find(key, ({ version }) => stampToWallMs(version) >= Date.parse(createdAt))
+  const formerKey = parseFormerKey(birth?.reason)
   if (!birth || formerKey === undefined) return []
   // An entry has the registers that its write has found.
   const { life } = find(formerKey, ({ version }) => version === birth.version) ?? {}
-  if (!life?.parts || !life.birth || wallMsOf(life.birth) >= Date.parse(createdAt)) return []
-  const former = { key: formerKey, createdAt: formatInstant(wallMsOf(life.birth)) }
-  return [{ ...former, stamp: birth.version, parts: life.parts }, ...renamesOf({ ...former, namespace }, log)]
+  if (!life?.parts || !life.birth || stampToWallMs(life.birth) >= Date.parse(createdAt)) return []
+  const former = { key: formerKey, createdAt: formatInstant(stampToWallMs(life.birth)) }
+  return [{ ...former, stamp: birth.version, parts: life.parts }, ...listRenames({ ...former, namespace }, log)]
 }

@@ -1,9 +1,9 @@
 import type { Command } from 'commander'
-import { pathOf } from '../../cli/connection/api-client.ts'
+import { buildApiPath } from '../../cli/connection/api-client.ts'
 import { describeSearch } from '../../cli/connection/describe-search.ts'
 import { addConnectionOptions, reasonOption, type Start } from '../../cli/connection/session.ts'
 import { parseTime } from '../../cli/input/time-options.ts'
-import { restrictedPlace } from '../../cli/output/change-text.ts'
+import { describeRestrictionScope } from '../../cli/output/change-text.ts'
 import { formatTable } from '../../cli/output/table.ts'
 import { UsageError } from '../../config/option-parser.ts'
 import type { ListedFreeze as Freeze } from './routes.ts'
@@ -33,9 +33,9 @@ export function addFreezeCommand(program: Command, start: Start): void {
         const response = await api.request({ method: 'GET', path: '/freezes', query: { namespace } })
         const { freezes } = response as { freezes: readonly Freeze[] }
         const searched = freezes.length === 0 ? await describeSearch({ api, namespace }, { covers: 'namespaces' }) : ''
-        return print(response, () => tableOf(freezes) + searched)
+        return print(response, () => formatFreezes(freezes) + searched)
       }
-      const target = { path: pathOf('freezes', environment), query: { namespace, reason } }
+      const target = { path: buildApiPath('freezes', environment), query: { namespace, reason } }
       if (remove) {
         await api.request({ method: 'DELETE', ...target })
         return print({ removed: environment }, () => `Removed the freeze on ${environment}.\n`)
@@ -45,13 +45,13 @@ export function addFreezeCommand(program: Command, start: Start): void {
       await print(
         made,
         () =>
-          `${restrictedPlace(made)} is frozen from ${made.from} until ${made.until}. You can still turn flags off and pause releases.\n`,
+          `${describeRestrictionScope(made)} is frozen from ${made.from} until ${made.until}. You can still turn flags off and pause releases.\n`,
       )
     }),
   )
 }
 
-function tableOf(freezes: readonly Freeze[]): string {
+function formatFreezes(freezes: readonly Freeze[]): string {
   if (freezes.length === 0) return 'No environment is frozen.\n'
   return formatTable([
     ['NAMESPACE', 'ENVIRONMENT', 'FROM', 'UNTIL', 'BY'],

@@ -2,18 +2,18 @@ import { z } from 'zod'
 import { FlagsError } from '../../base/errors.ts'
 import { nodeTime } from '../../base/node-time.ts'
 import { allNamespaces } from '../../base/register-keys.ts'
-import { firstNames } from '../../base/text/list-text.ts'
+import { abbreviateList } from '../../base/text/list-text.ts'
 import { namespaceOfSetting, requireEnvironment } from '../../catalog/writes/declared-environments.ts'
-import { isOnIn } from '../../catalog/writes/protected-effects.ts'
+import { canBeEnabled } from '../../catalog/writes/protected-effects.ts'
 import { formatInstant } from '../../evaluation/compile/time/instant.ts'
 import type { Flag } from '../../evaluation/model/model.ts'
-import { stepsMs } from '../../evaluation/model/served.ts'
+import { listStepTimes } from '../../evaluation/model/served.ts'
 import type { Ruleset } from '../../evaluation/ruleset/ruleset.ts'
 import { administeringAll, readingOverview } from '../../http/access/access.ts'
 import { addWarning } from '../../http/add-warning.ts'
 import { noteFeature } from '../../http/earlier-members.ts'
 import { invalid } from '../../http/openapi/operation.ts'
-import { warnOfOthers } from '../../http/routes/changes/environment-warnings.ts'
+import { warnOfNarrowScope } from '../../http/routes/changes/environment-warnings.ts'
 import { ackFields, instant, key, namespaceOrAll, namespaceOrWildcard, reason } from '../../http/schemas.ts'
 import type { App } from '../../http/types.ts'
 import type { Freeze, Freezes } from './freezes.ts'
@@ -97,7 +97,7 @@ export function freezeRoutes(app: App, freezes: Freezes, ruleset: Ruleset): void
           ...plannedSteps(namespaces.flatMap(ruleset.flags), freeze),
         ]
         addWarning(reply, ...warnings)
-        warnOfOthers(reply, ruleset, place, freezes.list())
+        warnOfNarrowScope(reply, ruleset, place, freezes.list())
         return freeze
       })
     },
@@ -141,11 +141,11 @@ function plannedSteps(flags: readonly Flag[], { environment, from, until }: Free
   const fromMs = Date.parse(from)
   const untilMs = Date.parse(until)
   const found = flags.flatMap((flag) => {
-    if (!isOnIn(flag, environment)) return []
-    return stepsMs(flag, environment)
+    if (!canBeEnabled(flag, environment)) return []
+    return listStepTimes(flag, environment)
       .filter((atMs) => fromMs <= atMs && atMs < untilMs)
       .map((atMs) => `${encodeURI(flag.key)} at ${formatInstant(atMs)}`)
   })
   if (found.length === 0) return []
-  return [`schedules still change flags in this period: ${firstNames(found, stepsListedMax)}`]
+  return [`schedules still change flags in this period: ${abbreviateList(found, stepsListedMax)}`]
 }

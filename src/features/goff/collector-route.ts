@@ -6,8 +6,8 @@ import type { Scope } from '../../base/scope.ts'
 import type { TrackedOutcome } from '../../counters/outcome-observer.ts'
 import { exposureEvent } from '../../evaluation/model/names.ts'
 import { readingUnleash } from '../../http/access/access.ts'
-import { scopeOfRequest } from '../../http/access/scope.ts'
-import { clientLabel } from '../../http/access/sender.ts'
+import { resolveRequestScope } from '../../http/access/scope.ts'
+import { buildClientLabel } from '../../http/access/sender.ts'
 import { countReported, noteReport } from '../../http/compat/count-reported.ts'
 import { vendorQuery } from '../../http/compat/scope-query.ts'
 import { checkContext } from '../../http/evaluation/context.ts'
@@ -54,14 +54,14 @@ export function collectorRoute(app: App, deps: CollectorDeps): void {
     schema: { querystring: vendorQuery, body },
     bodyLimit: collectedBytesMax,
     async handler(request, reply) {
-      const scope = scopeOfRequest(request)
+      const scope = resolveRequestScope(request)
       noteReport(deps, 'goff', scope)
       const sent = request.body.events ?? []
       const counts = new Map<string, Map<string, number>>()
       const batch: TrackedOutcome[] = []
       let stepsLeft = requestStepsMax
       const track = (outcome: TrackedOutcome) => {
-        stepsLeft -= outcomes.stepsOf(outcome)
+        stepsLeft -= outcomes.countSteps(outcome)
         if (stepsLeft >= 0) batch.push(outcome)
       }
       await forEachYielding(sent, (event) => {
@@ -81,7 +81,7 @@ export function collectorRoute(app: App, deps: CollectorDeps): void {
             })
           return
         }
-        const outcome = outcomeOf(event, scope)
+        const outcome = toOutcome(event, scope)
         if (!outcome) return
         track(outcome)
         const { value, context } = outcome
@@ -90,8 +90,8 @@ export function collectorRoute(app: App, deps: CollectorDeps): void {
       await yieldEvery(outcomes.track(batch, nodeTime.wallMs()))
       await forEachYielding([...counts], ([key, times]) => {
         const total = times.values().reduce((sum, count) => sum + count, 0)
-        const timesOf = (variations: object) => summed(times, variations)
-        countReported(deps, scope, { key, total, timesOf }, clientLabel(request))
+        const countByVariation = (variations: object) => summed(times, variations)
+        countReported(deps, scope, { key, total, countByVariation }, buildClientLabel(request))
       })
       // The providers treat 202 as an error.
       return reply.code(200).send({ ingestedContentCount: sent.length })
@@ -109,7 +109,7 @@ function summed(times: ReadonlyMap<string, number>, variations: object): Map<str
   return known
 }
 
-function outcomeOf(event: unknown, scope: Scope): TrackedOutcome | undefined {
+function toOutcome(event: unknown, scope: Scope): TrackedOutcome | undefined {
   const { success, data } = tracked.safeParse(event)
   if (!success) return undefined
   const { key, userKey, evaluationContext, trackingEventDetails } = data

@@ -1,6 +1,6 @@
 import type { Command } from 'commander'
 import { printable } from '../../base/text/printable.ts'
-import { pathOf } from '../../cli/connection/api-client.ts'
+import { buildApiPath } from '../../cli/connection/api-client.ts'
 import { addConnectionOptions, reasonOption, type Start } from '../../cli/connection/session.ts'
 import { formatTable } from '../../cli/output/table.ts'
 import type { PatternList } from './routes.ts'
@@ -20,14 +20,14 @@ export function addKeyPatternCommand(program: Command, start: Start): void {
     .addOption(reasonOption())
   addConnectionOptions(command, 'namespace').action(
     start(async ({ api, print, namespace }, pattern: string | undefined, { remove, reason }: KeyPatternOptions) => {
-      const target = { path: pathOf('key-patterns', namespace ?? 'default'), query: { reason } }
+      const target = { path: buildApiPath('key-patterns', namespace ?? 'default'), query: { reason } }
       if (remove) {
         await api.request({ method: 'DELETE', ...target })
         return print({ removed: namespace ?? 'default' }, () => 'New flags and segments can have any key.\n')
       }
       if (pattern === undefined) {
         const response = await api.request({ method: 'GET', path: '/key-patterns', query: { namespace } })
-        return print(response, () => tableOf(response as PatternList))
+        return print(response, () => formatPatterns(response as PatternList))
       }
       const made = await api.request({ method: 'PUT', ...target, body: JSON.stringify({ pattern }) })
       await print(
@@ -38,7 +38,7 @@ export function addKeyPatternCommand(program: Command, start: Start): void {
   )
 }
 
-function tableOf({ patterns }: PatternList): string {
+function formatPatterns({ patterns }: PatternList): string {
   if (patterns.length === 0) return 'New flags and segments can have any key.\n'
   return formatTable([
     ['NAMESPACE', 'PATTERN', 'BY'],

@@ -7,17 +7,17 @@ import { forEachYielding } from '../../base/pauses/yield-every.ts'
 import type { Scope } from '../../base/scope.ts'
 import type { Json } from '../../evaluation/model/model.ts'
 import type { Access } from '../../http/access/access.ts'
-import { scopeOfRequest } from '../../http/access/scope.ts'
-import { clientLabel } from '../../http/access/sender.ts'
+import { resolveRequestScope } from '../../http/access/scope.ts'
+import { buildClientLabel } from '../../http/access/sender.ts'
 import { countReported, noteReport } from '../../http/compat/count-reported.ts'
 import { vendorQuery } from '../../http/compat/scope-query.ts'
 import { RecentBatches } from '../../http/evaluation/repeated-reports.ts'
 import { prepareOutcomes, type SentOutcome } from '../../http/evaluation/tracked-events.ts'
-import { stepsAnItem } from '../../http/evaluation/work-budget.ts'
+import { stepsPerItem } from '../../http/evaluation/work-budget.ts'
 import type { RouteServices } from '../../http/services.ts'
 import { onClose } from '../../http/transport/on-close.ts'
 import type { App } from '../../http/types.ts'
-import { outcomesIn } from './reported-events.ts'
+import { extractOutcomes } from './reported-events.ts'
 import { sdkConfig } from './sdk-config.ts'
 
 const isTimes = (value: unknown): value is number =>
@@ -34,7 +34,7 @@ function isCounter(value: unknown): value is Counter {
 }
 
 /** Returns the counters by flag in a `summary` event. Ignores malformed ones. */
-function* countersIn({ features }: Readonly<Record<string, unknown>>): Generator<readonly [string, Counter[]]> {
+function* readCounters({ features }: Readonly<Record<string, unknown>>): Generator<readonly [string, Counter[]]> {
   for (const [key, feature] of Object.entries(isObject(features) ? features : {})) {
     const counters = isObject(feature) && Array.isArray(feature.counters) ? feature.counters : []
     yield [key, counters.filter(isCounter)]
@@ -42,7 +42,7 @@ function* countersIn({ features }: Readonly<Record<string, unknown>>): Generator
 }
 
 /** Returns the counters by flag of single `feature` events. */
-function summaryOf(events: readonly Readonly<Record<string, unknown>>[]): Map<string, Counter[]> {
+function summarizeEvents(events: readonly Readonly<Record<string, unknown>>[]): Map<string, Counter[]> {
   const flags = new Map<string, Counter[]>()
   for (const { kind, key, variation } of events) {
     const counter = { variation, count: 1 }
@@ -75,7 +75,7 @@ export function eventRoutes(app: App, urls: readonly string[], access: Access, d
     let steps = 0
     let end = 0
     for (const outcome of outcomes) {
-      steps += deps.outcomes.stepsOf({ ...scope, ...outcome }) + stepsAnItem
+      steps += deps.outcomes.countSteps({ ...scope, ...outcome }) + stepsPerItem
       if (steps > requestStepsMax) break
       end++
     }
@@ -91,11 +91,11 @@ export function eventRoutes(app: App, urls: readonly string[], access: Access, d
   ): Promise<void> {
     return forEachYielding(summary, ([key, counters]) => {
       const total = counters.reduce((sum, { count }) => sum + count, 0)
-      const timesOf = (variations: Readonly<Record<string, Json>>) => {
+      const countByVariation = (variations: Readonly<Record<string, Json>>) => {
         const names = Object.keys(variations)
         return counters.map(({ variation, count }) => [names[variation ?? -1] ?? '', count] as const)
       }
-      countReported(deps, scope, { key, total, timesOf }, userAgent)
+      countReported(deps, scope, { key, total, countByVariation }, userAgent)
     })
   }
 
@@ -108,18 +108,18 @@ export function eventRoutes(app: App, urls: readonly string[], access: Access, d
       preParsing: unpack,
       schema: { querystring: vendorQuery, body: z.unknown() },
       async handler(request, reply) {
-        const scope = scopeOfRequest(request)
+        const scope = resolveRequestScope(request)
         noteReport(deps, 'launchdarkly', scope)
         const events = [request.body].flat().filter(isObject)
-        const variationsOf = (key: string) => deps.catalog.ruleset.flag(scope.namespace, key)?.variations ?? {}
+        const findVariations = (key: string) => deps.catalog.ruleset.flag(scope.namespace, key)?.variations ?? {}
         // The SDK for PHP sends each evaluation as an event, and no summary.
         const isUnsummarized = request.headers['x-launchdarkly-unsummarized'] !== undefined
         const count = async () => {
-          const outcomes = affordable(outcomesIn(events, variationsOf, isUnsummarized), scope)
+          const outcomes = affordable(extractOutcomes(events, findVariations, isUnsummarized), scope)
           await prepareOutcomes(deps, request, scope, outcomes)()
-          const summaries = events.filter(({ kind }) => kind === 'summary').map(countersIn)
-          for (const summary of isUnsummarized && summaries.length === 0 ? [summaryOf(events)] : summaries)
-            await countSummary(scope, summary, clientLabel(request))
+          const summaries = events.filter(({ kind }) => kind === 'summary').map(readCounters)
+          for (const summary of isUnsummarized && summaries.length === 0 ? [summarizeEvents(events)] : summaries)
+            await countSummary(scope, summary, buildClientLabel(request))
         }
         const { 'x-launchdarkly-payload-id': id } = request.headers
         const name = JSON.stringify([request.caller?.id, scope.namespace, scope.environment, id])

@@ -6,12 +6,12 @@ import type { Catalog } from '../../catalog/ports.ts'
 import { administeringAll } from '../../http/access/access.ts'
 import { addWarning } from '../../http/add-warning.ts'
 import { invalid, missing } from '../../http/openapi/operation.ts'
-import { unusedNames } from '../../http/routes/access/unused-names.ts'
+import { findUnusedNames } from '../../http/routes/access/find-unused-names.ts'
 import { ackFields, line, reason } from '../../http/schemas.ts'
 import type { RouteServices } from '../../http/services.ts'
 import type { App } from '../../http/types.ts'
 import type { AccessRights } from './access-rights.ts'
-import { personIn, sessionOf } from './authenticator.ts'
+import { findSession, parsePersonUse } from './authenticator.ts'
 import { grantResponse, grantsResponse, newGrantBody, peopleResponse } from './grant-schemas.ts'
 import type { NewGrant } from './grants.ts'
 import { isSameIssuer } from './same-issuer.ts'
@@ -35,8 +35,8 @@ export function grantRoutes(app: App, deps: GrantsDeps): void {
     },
     handler: ({ caller }) => ({
       grants: rights.grants.list().map((one) => {
-        const { claims, issuer } = sessionOf(caller) ?? {}
-        const isOwn = claims && rights.grants.rightsOf(claims, issuer, one.id)?.role !== 'admin'
+        const { claims, issuer } = findSession(caller) ?? {}
+        const isOwn = claims && rights.grants.resolveRights(claims, issuer, one.id)?.role !== 'admin'
         return isOwn ? { ...one, own: true } : one
       }),
     }),
@@ -84,7 +84,7 @@ export function grantRoutes(app: App, deps: GrantsDeps): void {
 
 /** Returns why a grant does not give the expected access: a typo, or a node without sign-in. */
 function grantWarnings(ruleset: Catalog['ruleset'], grant: NewGrant, hasSignIn: boolean): readonly string[] {
-  const { namespaces, environments } = unusedNames(ruleset, grant)
+  const { namespaces, environments } = findUnusedNames(ruleset, grant)
   return [
     ...(grant.issuer === undefined && !hasSignIn
       ? ['people cannot sign in at this node: set FLAGS_SIGN_IN_ISSUER']
@@ -105,7 +105,7 @@ function sessionRoutes(app: App, { rights, keyUses }: GrantsDeps): void {
     handler() {
       const grants = new Map(rights.grants.list().map((one) => [one.id, one]))
       const found = keyUses.all(nodeTime.wallMs()).flatMap(([use, usedMs]) => {
-        const person = personIn(use)
+        const person = parsePersonUse(use)
         if (!person) return []
         const { grant, ...who } = person
         const role = grants.get(grant)?.role

@@ -2,9 +2,9 @@ import type { FastifyReply, FastifyRequest } from 'fastify'
 import { z } from 'zod'
 import { FlagsError } from '../../base/errors.ts'
 import { failingNetworksMax, signInsPerMinuteMax } from '../../base/limits.ts'
-import { networkOf } from '../../base/network-of.ts'
 import { nodeTime } from '../../base/node-time.ts'
 import { roles } from '../../base/roles.ts'
+import { toNetwork } from '../../base/to-network.ts'
 import { open } from '../../http/access/access.ts'
 import { RateWindows } from '../../http/access/rate-limit.ts'
 import type { RouteServices } from '../../http/services.ts'
@@ -72,8 +72,8 @@ export function signInRoutes(
 
   /** Limits each address, because every sign-in sends requests to the provider. */
   function admitted({ ip }: FastifyRequest): SignIn {
-    const signIn = availableIn(people)
-    const window = windows.of(networkOf(ip))
+    const signIn = requireProvider(people)
+    const window = windows.of(toNetwork(ip))
     const nowMs = nodeTime.wallMs()
     if (window.use(nowMs) <= signInsPerMinuteMax) return signIn
     const message = `More than ${signInsPerMinuteMax} sign-ins in a minute came from this address. Wait, then sign in again.`
@@ -155,7 +155,7 @@ export function signInRoutes(
 }
 
 /** Throws NOT_FOUND without a provider. */
-function availableIn(people: People | undefined): SignIn {
+function requireProvider(people: People | undefined): SignIn {
   if (people?.signIn) return people.signIn
   throw new FlagsError('NOT_FOUND', 'People cannot sign in at this node: --sign-in-issuer is not set.')
 }
@@ -214,14 +214,14 @@ function logoutRoute(app: App, people: People | undefined): void {
 
   /** Limits only invalid tokens, because providers do not repeat a logout that a node has refused. */
   async function end(token: string, request: FastifyRequest): Promise<void> {
-    const failed = failures.of(networkOf(request.ip))
+    const failed = failures.of(toNetwork(request.ip))
     const nowMs = nodeTime.wallMs()
     if (failed.used(nowMs) >= signInsPerMinuteMax)
       throw new FlagsError('RATE_LIMITED', 'Too many invalid logout tokens came from this address.', {
         retryAfterSeconds: failed.secondsLeft(nowMs),
       })
     try {
-      await availableIn(people).endByProvider(token, request)
+      await requireProvider(people).endByProvider(token, request)
     } catch (error) {
       failed.use(nowMs)
       throw error

@@ -5,11 +5,11 @@ import { importedAtOnceMax, reportedTimesMax } from '../../base/limits.ts'
 import { nodeTime } from '../../base/node-time.ts'
 import { forEachYielding } from '../../base/pauses/yield-every.ts'
 import type { Scope } from '../../base/scope.ts'
-import { settingsIn } from '../../evaluation/model/effective-settings.ts'
+import { getEffectiveSettings } from '../../evaluation/model/effective-settings.ts'
 import type { Json } from '../../evaluation/model/model.ts'
 import type { Access } from '../../http/access/access.ts'
-import { scopeOfRequest } from '../../http/access/scope.ts'
-import { clientLabel } from '../../http/access/sender.ts'
+import { resolveRequestScope } from '../../http/access/scope.ts'
+import { buildClientLabel } from '../../http/access/sender.ts'
 import { type CountDeps, countReported } from '../../http/compat/count-reported.ts'
 import { vendorQuery } from '../../http/compat/scope-query.ts'
 import type { App } from '../../http/types.ts'
@@ -49,7 +49,7 @@ const metricsBody = z.looseObject({ bucket: z.looseObject({ toggles }).nullish()
 export function unleashReportRoutes(app: App, { access, catalog, meter, onReport }: UnleashReportDeps): void {
   const config = { access, client: 'Unleash SDK', reports: true, undocumented: 'for the SDKs of Unleash' } as const
   const accepted = (reply: FastifyReply) => {
-    onReport?.(scopeOfRequest(reply.request))
+    onReport?.(resolveRequestScope(reply.request))
     return reply.code(202).send()
   }
 
@@ -67,18 +67,18 @@ export function unleashReportRoutes(app: App, { access, catalog, meter, onReport
     config,
     schema: { querystring: vendorQuery, body: metricsBody },
     async handler(request, reply) {
-      const scope = scopeOfRequest(request)
+      const scope = resolveRequestScope(request)
       // A node has no more flags than one import can contain. Larger reports are truncated, because SDKs discard a
       // rejected one.
       const reported = Object.entries(request.body.bucket?.toggles ?? {}).slice(0, importedAtOnceMax)
-      await forEachYielding(reported, ([key, counts]) => count(scope, key, counts, clientLabel(request)))
+      await forEachYielding(reported, ([key, counts]) => count(scope, key, counts, buildClientLabel(request)))
       return accepted(reply)
     },
   })
 
   /** Counts disabled evaluations for the off variation, and enabled ones for their variations. */
   function count(scope: Scope, key: string, { yes = 0, no = 0, variants = {} }: Counts, userAgent?: string): void {
-    function* timesOf(values: Readonly<Record<string, Json>>): Generator<readonly [string, number]> {
+    function* countByVariation(values: Readonly<Record<string, Json>>): Generator<readonly [string, number]> {
       const responses = Object.entries(values).map(([name, value]) => [name, resultOfVariation(name, value)] as const)
       // Keyed by name, because an SDK can report any number of variants.
       const variations = new Map(
@@ -99,7 +99,7 @@ export function unleashReportRoutes(app: App, { access, catalog, meter, onReport
         Math.max(0, yes - named),
       ]
     }
-    countReported({ catalog, meter }, scope, { key, total: yes + no, timesOf }, userAgent)
+    countReported({ catalog, meter }, scope, { key, total: yes + no, countByVariation }, userAgent)
     countParents(scope, key, { yes, no }, userAgent, new Set([key]))
   }
 
@@ -116,12 +116,13 @@ export function unleashReportRoutes(app: App, { access, catalog, meter, onReport
   ): void {
     const definition = catalog.ruleset.flag(scope.namespace, key)
     if (!definition || !catalog.ruleset.find(scope.namespace, scope.environment, key)?.isOn(nodeTime.wallMs())) return
-    for (const { flag, variations } of settingsIn(definition, scope.environment).targeting.prerequisites ?? []) {
+    for (const { flag, variations } of getEffectiveSettings(definition, scope.environment).targeting.prerequisites ??
+      []) {
       if (counted.has(flag)) continue
       counted.add(flag)
       const shares = variations.map((variation, i) => [variation, Math.floor((yes + i) / variations.length)] as const)
-      const timesOf = () => [...shares, ['', no] as const]
-      countReported({ catalog, meter }, scope, { key: flag, total: yes + no, timesOf }, userAgent)
+      const countByVariation = () => [...shares, ['', no] as const]
+      countReported({ catalog, meter }, scope, { key: flag, total: yes + no, countByVariation }, userAgent)
       countParents(scope, flag, { yes, no }, userAgent, counted)
     }
   }

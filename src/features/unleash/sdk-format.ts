@@ -21,11 +21,11 @@ export const unleashFormat: SdkFormat<ServerFeature> = {
   algorithms: ['unleash', 'unleashVariants'],
   translate(flag, scope, source) {
     const lists = new SharedLists(source.segmentKeys)
-    return serverFeatureOf(exportFeature(flag, scope, source, lists), lists.used)
+    return toServerFeature(exportFeature(flag, scope, source, lists), lists.used)
   },
-  textOf: ({ text }) => text,
-  segmentsOf: ({ segments }) => segments,
-  parentsOf: ({ parents = [] }) => parents,
+  serialize: ({ text }) => text,
+  getSegments: ({ segments }) => segments,
+  listParents: ({ parents = [] }) => parents,
 }
 
 /**
@@ -36,13 +36,13 @@ export const inlineUnleashFormat: SdkFormat<ServerFeature> = {
   ...unleashFormat,
   translate(flag, scope, source) {
     const lists = new SharedLists(source.segmentKeys)
-    const shared = serverFeatureOf(exportFeature(flag, scope, source, lists), lists.used)
+    const shared = toServerFeature(exportFeature(flag, scope, source, lists), lists.used)
     if (typeof shared === 'string' || lists.used.size === 0) return shared
     const feature = exportFeature(flag, scope, source) as ExportedFeature
     return { ...shared, inline: { feature, characters: shared.text.length + lists.copiedCharacters } }
   },
   // The prefix gives the two formats different entity tags.
-  textOf: ({ text, inline }) => (inline ? `inline ${text}` : text),
+  serialize: ({ text, inline }) => (inline ? `inline ${text}` : text),
   measure: measureFeature,
 }
 
@@ -54,7 +54,7 @@ export function serializeFeature({ text, inline }: ServerFeature): string {
   return inline ? JSON.stringify(inline.feature) : text
 }
 
-function serverFeatureOf(feature: ExportedFeature | string, segments: SegmentTexts): ServerFeature | string {
+function toServerFeature(feature: ExportedFeature | string, segments: SegmentTexts): ServerFeature | string {
   if (typeof feature === 'string') return feature
   return {
     text: JSON.stringify(feature),

@@ -1,12 +1,12 @@
-import { counted, listed } from '../../authoring/description/words.ts'
+import { joinWithAnd, pluralize } from '../../authoring/description/words.ts'
 import type { Warning } from '../../authoring/warnings/warning.ts'
 import type { Steps } from '../../base/pauses/steps.ts'
-import { firstNames } from '../../base/text/list-text.ts'
+import { abbreviateList } from '../../base/text/list-text.ts'
 import type { Permissions } from '../../catalog/audit-log/permissions.ts'
 import type { ResourceChange } from '../../catalog/model/resource-change.ts'
 import type { NodeServices } from '../../node/feature.ts'
-import { allUsage, flagName } from './model/all-usage.ts'
-import { flagUsage } from './model/flag-usage.ts'
+import { flagName, readAllUsage } from './model/all-usage.ts'
+import { readFlagUsage } from './model/flag-usage.ts'
 import type { Usage } from './model/usage.ts'
 import { listUncountedSdks } from './uncounted-sdks.ts'
 
@@ -29,14 +29,14 @@ export function* warnOfDeletions(
   if (deleted.length === 0) return []
   const now = deps.now()
   const names = new Set(deleted.map(({ namespace, key }) => flagName(namespace, key)))
-  const { flags } = yield* allUsage(deps.usage, now, {
+  const { flags } = yield* readAllUsage(deps.usage, now, {
     fromMs: now.wallMs - dayMs,
     hours: 0,
     wants: (cell) => names.has(flagName(cell.namespace, cell.flag)) && permissions.seesScope(cell),
   })
   const used = deleted.filter(({ namespace, key }) => flags.get(flagName(namespace, key))?.evaluations)
   const listKeys = (own: readonly ResourceChange[]) =>
-    firstNames(
+    abbreviateList(
       own.map(({ key }) => key),
       namesMax,
     )
@@ -53,7 +53,7 @@ export function* warnOfDeletions(
     )
     if (sdks.length > 0)
       messages.push(
-        `The ${own.length > 1 ? 'flags' : 'flag'} ${listKeys(own)} may be in use by ${listed(sdks)}. Search your code to be sure.`,
+        `The ${own.length > 1 ? 'flags' : 'flag'} ${listKeys(own)} may be in use by ${joinWithAnd(sdks)}. Search your code to be sure.`,
       )
   }
   return messages.map((message) => ({ code: 'FLAG_IN_USE', path: '', message }))
@@ -73,11 +73,11 @@ function* describeUse(
     by: 'environment',
     environments,
   } as const
-  const { evaluations, counts, clients, services } = yield* flagUsage(usage, now(), query)
-  const places = firstNames(
+  const { evaluations, counts, clients, services } = yield* readFlagUsage(usage, now(), query)
+  const places = abbreviateList(
     counts.map(({ environment = '' }) => environment),
     detailedMax,
   )
-  const senders = firstNames(authors && services.length > 0 ? services : clients, detailedMax)
-  return `The flag ${key} is in use: ${counted(evaluations, 'evaluation')} in ${places} in the last 24 hours${senders && `, by ${senders}`}. Without the flag, services get the default in their code.`
+  const senders = abbreviateList(authors && services.length > 0 ? services : clients, detailedMax)
+  return `The flag ${key} is in use: ${pluralize(evaluations, 'evaluation')} in ${places} in the last 24 hours${senders && `, by ${senders}`}. Without the flag, services get the default in their code.`
 }

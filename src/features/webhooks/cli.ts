@@ -1,10 +1,10 @@
 import { type Command, Option } from 'commander'
 import { CommandError } from '../../cli/command-error.ts'
-import { pathOf } from '../../cli/connection/api-client.ts'
+import { buildApiPath } from '../../cli/connection/api-client.ts'
 import { addConnectionOptions, type Session, type Start } from '../../cli/connection/session.ts'
 import { formatList } from '../../cli/output/table.ts'
 import { describeScope } from './model/describe-scope.ts'
-import type { DeliveriesResponse, ListedWebhook, MadeWebhook, SendResponse } from './schemas.ts'
+import type { CreatedWebhook, DeliveriesResponse, ListedWebhook, SendResponse } from './schemas.ts'
 import { webhookFormats } from './webhook-format.ts'
 import { webhookEvents, withoutSecrets } from './webhooks.ts'
 
@@ -33,7 +33,7 @@ export function addWebhookCommands(program: Command, start: Start): void {
         readonly hooks: readonly ListedWebhook[]
       }
       const shown = hooks.map((webhook) => ({ ...webhook, url: withoutSecrets(webhook.url) }))
-      await print({ hooks: shown }, () => tableOf(shown))
+      await print({ hooks: shown }, () => formatWebhooks(shown))
     }),
   )
 
@@ -58,7 +58,7 @@ export function addWebhookCommands(program: Command, start: Start): void {
         path: '/hooks',
         body: JSON.stringify({ url, events: event, format, namespaces, environments }),
       })
-      const { id, secret } = response as MadeWebhook
+      const { id, secret } = response as CreatedWebhook
       // The secret goes to `out` alone, so that `> secret.txt` keeps it.
       await print(response, () => {
         terminal.err(
@@ -71,18 +71,18 @@ export function addWebhookCommands(program: Command, start: Start): void {
 
   byId('remove', 'delete a webhook').action(
     start(async ({ api, print }, id: string) => {
-      await api.request({ method: 'DELETE', path: pathOf('hooks', id) })
+      await api.request({ method: 'DELETE', path: buildApiPath('hooks', id) })
       await print({ removed: id }, () => `Removed ${id}.\n`)
     }),
   )
 
   byId('test', 'send a test message and show the response').action(
-    start((session, id: string) => sendTo(session, pathOf('hooks', id, 'test'))),
+    start((session, id: string) => sendTo(session, buildApiPath('hooks', id, 'test'))),
   )
 
   byId('deliveries', 'list the last 20 deliveries and their responses').action(
     start(async ({ api, print }, id: string) => {
-      const path = pathOf('hooks', id, 'deliveries')
+      const path = buildApiPath('hooks', id, 'deliveries')
       const response = (await api.request({ method: 'GET', path })) as DeliveriesResponse
       const rows = response.deliveries.map(({ id, at, type, key = '', answer, nextAt = '' }) => [
         ...[id, at, type, key, answer, nextAt],
@@ -100,7 +100,7 @@ export function addWebhookCommands(program: Command, start: Start): void {
     .argument('<message>', 'ID from flags-mesh webhooks deliveries')
     .action(
       start((session, id: string, message: string) =>
-        sendTo(session, pathOf('hooks', id, 'deliveries', message, 'again')),
+        sendTo(session, buildApiPath('hooks', id, 'deliveries', message, 'again')),
       ),
     )
 }
@@ -114,11 +114,11 @@ async function sendTo({ api, print }: Session, path: string): Promise<void> {
   if (!delivered) throw new CommandError(response)
 }
 
-function stateOf(last: ListedWebhook['lastDelivery']): string {
+function describeLastDelivery(last: ListedWebhook['lastDelivery']): string {
   return last?.delivered === false ? `failing: ${last.answer}` : 'active'
 }
 
-function tableOf(webhooks: readonly ListedWebhook[]): string {
+function formatWebhooks(webhooks: readonly ListedWebhook[]): string {
   return formatList(
     [
       ['ID', 'URL', 'EVENTS', 'STATE', 'CREATED', 'BY'],
@@ -126,7 +126,7 @@ function tableOf(webhooks: readonly ListedWebhook[]): string {
         id,
         url,
         events.join() + describeScope(scope),
-        disabledAt === undefined ? stateOf(lastDelivery) : 'disabled by the receiver',
+        disabledAt === undefined ? describeLastDelivery(lastDelivery) : 'disabled by the receiver',
         createdAt,
         createdBy,
       ]),

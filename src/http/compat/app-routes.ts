@@ -1,14 +1,20 @@
 import type { FastifyRequest } from 'fastify'
 import type { Steps } from '../../base/pauses/steps.ts'
-import { countOf } from '../../counters/metering/anonymous-count.ts'
+import { toAnonymousCount } from '../../counters/metering/anonymous-count.ts'
 import type { Enrollment, EvaluationRequest } from '../../counters/metering/enrollment.ts'
 import type { EvaluationContext } from '../../evaluation/model/model.ts'
 import type { Ruleset } from '../../evaluation/ruleset/ruleset.ts'
 import type { ClientKind } from '../../receipts/client.ts'
 import { evaluateFlags, notePoll, openBulk, whenCompiled } from '../evaluation/all-flags.ts'
 import type { BulkFormat, BulkJob } from '../evaluation/bulk-evaluation.ts'
-import { bulkEvaluation } from '../evaluation/bulk-evaluation.ts'
-import type { ClientDeps, ClientRequest, ClientResponse, ClientRoute, Later } from '../evaluation/client-route.ts'
+import { createBulkEvaluation } from '../evaluation/bulk-evaluation.ts'
+import type {
+  ClientDeps,
+  ClientRequest,
+  ClientResponse,
+  ClientRoute,
+  Continuation,
+} from '../evaluation/client-route.ts'
 import { toClientRequest, toEvaluationRequest } from '../evaluation/client-route.ts'
 import { compressForApps } from '../evaluation/compress-for-apps.ts'
 import type { Envelope } from '../evaluation/item-texts.ts'
@@ -29,8 +35,8 @@ export interface EvaluatedDocument extends BulkFormat {
 export interface AppRoute extends Omit<ClientRoute, 'handle'> {
   readonly config: ClientRoute['config'] & { readonly client: ClientKind }
   /** Throws MALFORMED. */
-  contextOf(request: ClientRequest): EvaluationContext
-  formatOf(ruleset: Ruleset, request: ClientRequest): EvaluatedDocument
+  readContext(request: ClientRequest): EvaluationContext
+  selectFormat(ruleset: Ruleset, request: ClientRequest): EvaluatedDocument
 }
 
 export function createAppRoute(route: AppRoute): ClientRoute {
@@ -38,7 +44,7 @@ export function createAppRoute(route: AppRoute): ClientRoute {
     ...route,
     allowsBrowsers: true,
     handle(request, deps) {
-      const context = route.contextOf(request)
+      const context = route.readContext(request)
       const respond = () => evaluateForApp(route, request, deps, context)
       return whenCompiled(deps.catalog.ruleset, request.scope, respond)
     },
@@ -51,7 +57,7 @@ function evaluateForApp(
   request: ClientRequest,
   deps: ClientDeps,
   context: EvaluationContext,
-): ClientResponse | Later {
+): ClientResponse | Continuation {
   const { anonymous, catalog, meter } = deps
   const { scope } = request
   const startedMs = performance.now()
@@ -60,7 +66,7 @@ function evaluateForApp(
   const onSent = () => notePoll(request, deps, { kind: route.config.client, isEvaluated: true, isUnchanged, startedMs })
 
   function respond(json: Buffer | null): ClientResponse {
-    if (json) anonymous.add(scope, countOf(context), bulk.nowMs)
+    if (json) anonymous.add(scope, toAnonymousCount(context), bulk.nowMs)
     const headers: Record<string, string> = { etag, 'cache-control': revalidated }
     const warning = scopeWarning(meter, scope, catalog.ruleset)
     if (warning !== undefined) headers['flags-warning'] = warning
@@ -68,8 +74,8 @@ function evaluateForApp(
   }
 
   if (isUnchanged) return respond(null)
-  const format = route.formatOf(catalog.ruleset, request)
-  return evaluateFlags(bulkEvaluation(format.ruleset, scope), createJob(format, bulk, meter), respond)
+  const format = route.selectFormat(catalog.ruleset, request)
+  return evaluateFlags(createBulkEvaluation(format.ruleset, scope), createJob(format, bulk, meter), respond)
 }
 
 /** Returns the document for a stream, or for a protocol without entity tags. Throws LIMIT_EXCEEDED. */
@@ -83,10 +89,10 @@ export function evaluateDocument(
   const { scope } = request
   const work = new WorkBudget(sent)
   function* evaluate(): Steps<string> {
-    yield* format.ruleset.compileIn(scope.namespace, scope.environment) ?? []
+    yield* format.ruleset.compileEnvironment(scope.namespace, scope.environment) ?? []
     const job = createJob(format, toEvaluationRequest(request, context), meter)
-    anonymous.add(scope, countOf(context), job.request.nowMs)
-    return takeText(yield* bulkEvaluation(format.ruleset, scope).evaluateInSteps(job, work))
+    anonymous.add(scope, toAnonymousCount(context), job.request.nowMs)
+    return takeText(yield* createBulkEvaluation(format.ruleset, scope).evaluateInSteps(job, work))
   }
   return work.run(evaluate())
 }

@@ -1,7 +1,7 @@
 import { BoundedCache } from '../../base/cache/bounded-cache.ts'
 import { parseInstant } from '../../evaluation/compile/time/instant.ts'
-import { settingsIn } from '../../evaluation/model/effective-settings.ts'
-import { inEnvironment } from '../../evaluation/model/environment-view.ts'
+import { getEffectiveSettings } from '../../evaluation/model/effective-settings.ts'
+import { viewInEnvironment } from '../../evaluation/model/environment-view.ts'
 import type { Flag, Rollout, Serve } from '../../evaluation/model/model.ts'
 import type { Ruleset } from '../../evaluation/ruleset/ruleset.ts'
 
@@ -38,7 +38,7 @@ const known = new WeakMap<Ruleset, BoundedCache<string, Motion>>()
  * Returns a function that names the current period in which time alone cannot change any result. All nodes use the same
  * name for a period, and '' if no result depends on time.
  */
-export function timeSlices(ruleset: Ruleset, namespace: string, environment: string): (nowMs: number) => string {
+export function createTimeSlicer(ruleset: Ruleset, namespace: string, environment: string): (nowMs: number) => string {
   const motions = known.getOrInsertComputed(ruleset, () => new BoundedCache(knownMax))
   // One write gives the same version to namespaces with the same keys.
   const version = `${namespace}|${ruleset.environment(namespace, environment)}|${ruleset.version(namespace, environment)}`
@@ -71,8 +71,8 @@ function sliceIndex(nowMs: number): number {
 }
 
 function listCourses(flag: Flag, environment: string): Course[] {
-  const { rules = [], fallthrough } = inEnvironment(flag, environment)
-  const { switchSchedule } = settingsIn(flag, environment)
+  const { rules = [], fallthrough } = viewInEnvironment(flag, environment)
+  const { switchSchedule } = getEffectiveSettings(flag, environment)
   const rollouts = [...rules.map((rule) => rule.serve), fallthrough].flatMap(listRollouts)
   return [...rollouts.map(toCourse), toCourse({ schedule: switchSchedule })].filter(
     (course) => course.stepsMs.length > 0,

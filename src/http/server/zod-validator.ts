@@ -1,7 +1,7 @@
 import type { FastifySchemaCompiler } from 'fastify'
 import type { z } from 'zod'
 import { FlagsError } from '../../base/errors.ts'
-import { shapeIssues, withKnownNames } from '../../evaluation/model/values/shape-issues.ts'
+import { toShapeIssues, withKnownNames } from '../../evaluation/model/values/to-shape-issues.ts'
 
 /** Prefixes for the paths of faults, by part of the request. */
 const prefixes: Readonly<Record<string, string>> = {
@@ -21,14 +21,14 @@ export const zodValidator: FastifySchemaCompiler<z.ZodType> = ({ schema, httpPar
 }
 
 /** Parses `data` with a schema, or throws MALFORMED. `path` says where `data` is in the request. */
-export function parsed<S extends z.ZodType>(schema: S, data: unknown, path = ''): z.infer<S> {
+export function parseOrThrow<S extends z.ZodType>(schema: S, data: unknown, path = ''): z.infer<S> {
   const result = schema.safeParse(data, withKnownNames)
   if (!result.success) throw malformed(result.error, path)
   return result.data
 }
 
 function malformed(error: z.ZodError, prefix: string): FlagsError {
-  const faults = shapeIssues(error).map(({ path, message }) => ({ path: below(prefix, path), message }))
+  const faults = toShapeIssues(error).map(({ path, message }) => ({ path: below(prefix, path), message }))
   const [first] = faults
   return new FlagsError('MALFORMED', `${first?.path || 'The body'}: ${first?.message ?? 'has the wrong shape'}.`, {
     faults,

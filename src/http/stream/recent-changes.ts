@@ -1,7 +1,7 @@
 import { changesRememberedMax } from '../../base/limits.ts'
 import type { Catalog, CatalogChange } from '../../catalog/ports.ts'
-import { isForPages } from '../../evaluation/model/available-to.ts'
-import { segmentsInUse } from '../../evaluation/model/dependents.ts'
+import { isAvailableToBrowsers } from '../../evaluation/model/available-to.ts'
+import { findSegmentsInUse } from '../../evaluation/model/dependents.ts'
 import type { Ruleset } from '../../evaluation/ruleset/ruleset.ts'
 import type { ChangedVersions, Versions } from '../../evaluation/ruleset/versions.ts'
 import { type HiddenFlags, ServerFlags } from './server-flags.ts'
@@ -36,12 +36,12 @@ interface RememberedChange extends CatalogChange {
   readonly hidden: HiddenFlags
 }
 
-export function recentChanges(catalog: ChangingCatalog): RecentChanges {
+export function trackRecentChanges(catalog: ChangingCatalog): RecentChanges {
   const serverFlags = new ServerFlags(catalog.ruleset)
   let base = catalog.root()
   let changes: RememberedChange[] = []
   const stop = catalog.onChange((change) => {
-    changes.push({ ...change, root: nameOf(change), hidden: serverFlags.hiddenIn(change) })
+    changes.push({ ...change, root: identifyChange(change), hidden: serverFlags.findHidden(change) })
     if (changes.length < 2 * changesRememberedMax) return
     base = changes[changesRememberedMax - 1]?.root ?? base
     changes = changes.slice(changesRememberedMax)
@@ -59,8 +59,8 @@ export function recentChanges(catalog: ChangingCatalog): RecentChanges {
   function segmentsForPages(namespace: string, changed: Versions): Versions {
     if (changed.size === 0) return changed
     const { ruleset } = catalog
-    const users = { flags: () => ruleset.flags(namespace).filter(isForPages), segments: ruleset.segments }
-    const used = segmentsInUse(users, namespace)
+    const users = { flags: () => ruleset.flags(namespace).filter(isAvailableToBrowsers), segments: ruleset.segments }
+    const used = findSegmentsInUse(users, namespace)
     return new Map([...changed].filter(([key]) => used.has(key)))
   }
 
@@ -92,7 +92,7 @@ export function recentChanges(catalog: ChangingCatalog): RecentChanges {
 }
 
 /** Adds the time to the root of a scheduled change, which does not change the root itself. */
-function nameOf({ root, elapsed }: CatalogChange): string {
+function identifyChange({ root, elapsed }: CatalogChange): string {
   const last = elapsed?.at(-1)
   return last ? `${root}.${last.atMs.toString(36)}` : root
 }

@@ -1,9 +1,9 @@
 import { yieldEvery } from '../../base/pauses/yield-every.ts'
-import { wallMsOf } from '../../base/register.ts'
+import { stampToWallMs } from '../../base/register.ts'
 import type { LogEntry } from '../../catalog/audit-log/log-entry.ts'
 import { withScheduled } from '../../catalog/audit-log/scheduled-entries.ts'
 import type { Catalog } from '../../catalog/ports.ts'
-import { type ScheduledInstant, scheduledInstants } from '../../evaluation/compile/time/scheduled-instants.ts'
+import { listScheduledInstants, type ScheduledInstant } from '../../evaluation/compile/time/scheduled-instants.ts'
 import type { Flag, Segment } from '../../evaluation/model/model.ts'
 
 export interface Period {
@@ -28,7 +28,7 @@ export async function withScheduledWithin(
   for (const entry of entries) {
     const { before, kind } = entry
     if (before === null || known.has(before) || (kind !== 'flag' && kind !== 'segment')) continue
-    const at = new Date(wallMsOf(before)).toISOString()
+    const at = new Date(stampToWallMs(before)).toISOString()
     earlier.push({ ...entry, version: before as LogEntry['version'], at, after: catalog.log.definitionBefore(entry) })
   }
   for (const entry of await yieldEvery(currentSchedules(catalog, period, isAsked)))
@@ -49,7 +49,7 @@ function* currentSchedules(
       for (const resource of store === flags ? ruleset.flags(namespace) : ruleset.segments(namespace)) {
         yield
         if (!isAsked(resource)) continue
-        const instants = instantsOf.get(resource) ?? scheduledInstants(resource)
+        const instants = instantsOf.get(resource) ?? listScheduledInstants(resource)
         instantsOf.set(resource, instants)
         const sinceMs = Math.max(fromMs, Date.parse(resource.updatedAt) + 1)
         if (instants.some(({ atMs, registers }) => registers.length > 0 && atMs >= sinceMs && atMs < toMs))

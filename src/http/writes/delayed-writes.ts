@@ -2,11 +2,11 @@ import type { FastifyReply, FastifyRequest } from 'fastify'
 import { FlagsError } from '../../base/errors.ts'
 import { clockSkewMsMax } from '../../base/limits.ts'
 import { nodeTime } from '../../base/node-time.ts'
-import { wallMsOf } from '../../base/register.ts'
+import { stampToWallMs } from '../../base/register.ts'
 import type { WriteRequest } from '../../catalog/writes/write-options.ts'
 import { isStamp } from '../../crdt/stamp.ts'
-import { stampDigits, stampIn } from '../../evaluation/model/version-order.ts'
-import { versionIn } from '../server/etag.ts'
+import { extractStamp, stampDigits } from '../../evaluation/model/version-order.ts'
+import { parseVersionHeader } from '../server/etag.ts'
 import type { AppDeps } from '../shared-deps.ts'
 import type { App } from '../types.ts'
 
@@ -29,10 +29,10 @@ export function reportClock(scope: App, { catalog, node }: Pick<AppDeps, 'catalo
 
 /** Reads `Flags-Seen` and `Flags-Started`. Throws MALFORMED. */
 export function parseUnseen(request: FastifyRequest): WriteRequest['isUnseen'] {
-  const seen = versionIn(request.headers['flags-seen']?.toString(), 'Flags-Seen')
+  const seen = parseVersionHeader(request.headers['flags-seen']?.toString(), 'Flags-Seen')
   const startedMs = parseTime(request, 'Flags-Started')
   if (seen === undefined && startedMs === undefined) return undefined
-  if (seen !== undefined && !isStamp(stampIn(seen)))
+  if (seen !== undefined && !isStamp(extractStamp(seen)))
     throw new FlagsError(
       'MALFORMED',
       "Flags-Seen must be a flag's version or a Flags-Latest value. Nothing was changed.",
@@ -40,7 +40,7 @@ export function parseUnseen(request: FastifyRequest): WriteRequest['isUnseen'] {
   return (stamp) => {
     if (seen !== undefined && stamp > seen) return true
     // A stop dated in the future would otherwise be impossible to end.
-    const stoppedMs = wallMsOf(stamp)
+    const stoppedMs = stampToWallMs(stamp)
     return startedMs !== undefined && stoppedMs > startedMs && stoppedMs <= nodeTime.wallMs() + clockSkewMsMax
   }
 }

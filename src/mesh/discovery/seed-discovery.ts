@@ -1,5 +1,5 @@
 import { lookup } from 'node:dns/promises'
-import { type Random, unit } from '../../base/random.ts'
+import { type Random, randomFraction } from '../../base/random.ts'
 import type { Address } from '../../replica/ports.ts'
 import type { SeedState } from '../diagnosis/hints.ts'
 import { type Endpoint, formatAddress, isLoopback, outwardInterfaces, parseAddress } from '../transport/address.ts'
@@ -83,7 +83,7 @@ export class SeedDiscovery {
 
   /** A name often lists this node together with its peers, as a headless Service does, so each address counts. */
   hasSilentAddress(): boolean {
-    const hasAnswered = (address: Address) => this.#isLive(address) || isAliasOf(this.#options.self(), address)
+    const hasAnswered = (address: Address) => this.#isLive(address) || isOwnAlias(this.#options.self(), address)
     return !this.#seeds.every(({ addresses }) => addresses?.every(hasAnswered))
   }
 
@@ -120,7 +120,7 @@ export class SeedDiscovery {
     for (const address of due) {
       if (this.#probes.size >= addressesMax) this.#probes.clear()
       const probe = this.#probes.getOrInsertComputed(address, () => ({
-        seq: cookieBit + Math.floor(unit(random) * cookieBit),
+        seq: cookieBit + Math.floor(randomFraction(random) * cookieBit),
       }))
       ping(address, probe.seq)
     }
@@ -145,7 +145,7 @@ export class SeedDiscovery {
 }
 
 /** Seed lists usually include the node itself, and Debian resolves a machine's own name to 127.0.1.1. */
-function isAliasOf(self: Address, address: Address): boolean {
+function isOwnAlias(self: Address, address: Address): boolean {
   if (address === self) return true
   const [own, other] = [parseAddress(self), parseAddress(address)]
   if (!own || own.port !== other?.port) return false

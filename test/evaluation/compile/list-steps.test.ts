@@ -2,14 +2,14 @@ import { beforeEach, expect, test } from 'vitest'
 import { evaluationStepsMax } from '../../../src/base/limits.ts'
 import { provideAllLibraries } from '../../../src/evaluation/compile/all-libraries.ts'
 import { EvaluationError } from '../../../src/evaluation/compile/compilation.ts'
-import { operatorNamed } from '../../../src/evaluation/compile/conditions/operators.ts'
+import { resolveOperator } from '../../../src/evaluation/compile/conditions/operators.ts'
 import { resetItemSteps } from '../../../src/evaluation/compile/deciding.ts'
 import type { Json, Operator } from '../../../src/evaluation/model/model.ts'
 
 provideAllLibraries()
 beforeEach(resetItemSteps)
 
-test.each<[op: Operator, values: Json[], stepsAnItem: number, caseInsensitive?: boolean]>([
+test.each<[op: Operator, values: Json[], stepsPerItem: number, caseInsensitive?: boolean]>([
   ['eq', ['a'], 1],
   ['eq', ['a'], 1, true],
   ['in', ['a', 'b'], 1],
@@ -30,7 +30,7 @@ test.each<[op: Operator, values: Json[], stepsAnItem: number, caseInsensitive?: 
 ])(
   '%s with the values %j takes %i steps for each item of a list, of which there may not be too many',
   (op, values, steps, fold = false) => {
-    const compare = operatorNamed(op)(values, fold)
+    const compare = resolveOperator(op)(values, fold)
     const items = Array(evaluationStepsMax / steps).fill(null)
     expect(compare(items, 0)).toBe(false)
     // All comparisons of an evaluation share the step count.

@@ -4,19 +4,19 @@ import type { Now } from '../../../src/base/clock.ts'
 import type { RegisterChange } from '../../../src/base/register.ts'
 import type { Cell } from '../../../src/counters/evaluations/cells.ts'
 import { EvaluationCounter } from '../../../src/counters/evaluations/evaluation-counter.ts'
-import { encodeSlice, readCounts, untilOf } from '../../../src/counters/evaluations/slice.ts'
+import { encodeSlice, readCounts, readSliceEndMs } from '../../../src/counters/evaluations/slice.ts'
 import { Flush } from '../../../src/counters/flush.ts'
 import { usageCollection } from '../../../src/counters/usage-collection.ts'
 import { type RegisterRecord, toHead } from '../../../src/crdt/register.ts'
 import { makeStamp, noStamp } from '../../../src/crdt/stamp.ts'
-import { countsOf } from '../../../src/features/usage/model/read-counts.ts'
+import { scanCounts } from '../../../src/features/usage/model/read-counts.ts'
 import { isExpired } from '../../../src/replica/retention.ts'
 import { heavy } from '../../support/heavy.ts'
 import { inputCount } from '../../support/input-count.ts'
 
 const [minuteMs, hourMs, dayMs] = [60_000, 3_600_000, 86_400_000]
 const cell: Cell = { namespace: 'default', environment: 'default', flag: 'f', variation: 'on', reason: 'STATIC' }
-const keptMsOf = usageCollection({ append: () => {}, forget: () => {}, emit: () => {} }).retention!.keptMsOf
+const getRetentionMs = usageCollection({ append: () => {}, forget: () => {}, emit: () => {} }).retention!.getRetentionMs
 
 const never = Number.POSITIVE_INFINITY
 const finestFrom = { minute: [0, 0], hour: [0, never], day: [never, never] } as const
@@ -34,7 +34,7 @@ class Held {
 
   expire(wallMs: number): void {
     const gone = [...this.records.values()].filter((record) =>
-      isExpired(record, wallMs, keptMsOf(toHead(record), this.#get)),
+      isExpired(record, wallMs, getRetentionMs(toHead(record), this.#get)),
     )
     for (const { key } of gone) this.records.delete(key)
   }
@@ -43,11 +43,11 @@ class Held {
     let sum = 0
     const collection = { records: () => this.records.values() }
     const [hoursFromMs, minutesFromMs] = finestFrom[resolution]
-    const takerOf = () => (count: number) => {
+    const selectCell = () => (count: number) => {
       sum += count
     }
-    const query = { fromMs, toMs: Number.POSITIVE_INFINITY, hoursFromMs, minutesFromMs, nowMs, takerOf }
-    for (const _ of countsOf(collection, query)) onPause()
+    const query = { fromMs, toMs: Number.POSITIVE_INFINITY, hoursFromMs, minutesFromMs, nowMs, selectCell }
+    for (const _ of scanCounts(collection, query)) onPause()
     return sum
   }
 }
@@ -64,7 +64,7 @@ test('counts of slices are the same after a journey', () => {
       const some = new Map<number, number>()
       readCounts(bytes, numbers.slice(from, from + 3), (at, count) => some.set(from + at, count))
       expect(some).toEqual(new Map([...expected].filter(([cell]) => cell >= from && cell < from + 3)))
-      expect(untilOf(bytes, dayMs)).toBe(dayMs + minutes * minuteMs)
+      expect(readSliceEndMs(bytes, dayMs)).toBe(dayMs + minutes * minuteMs)
     }),
   )
 })

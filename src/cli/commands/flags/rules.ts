@@ -1,25 +1,25 @@
 import type { Command } from 'commander'
 import { createSiblingRollout, findRuleIndex } from '../../../authoring/edits/rule-percentages.ts'
-import { defaultEnvironment, settingsIn } from '../../../evaluation/model/effective-settings.ts'
-import { isForExisting, placeOfNewRule } from '../../../evaluation/model/existing-users.ts'
+import { defaultEnvironment, getEffectiveSettings } from '../../../evaluation/model/effective-settings.ts'
+import { findNewRuleIndex, isExistingUsersRule } from '../../../evaluation/model/existing-users.ts'
 import type { Flag, Serve, Rule as StoredRule, Targeting } from '../../../evaluation/model/model.ts'
-import { percentageServe } from '../../../evaluation/model/values/percentage.ts'
+import { createPercentageServe } from '../../../evaluation/model/values/percentage.ts'
 import { sameJson } from '../../../evaluation/model/values/same-json.ts'
 import { CommandError } from '../../command-error.ts'
-import { pathOf } from '../../connection/api-client.ts'
+import { buildApiPath } from '../../connection/api-client.ts'
 import { DryRunOption } from '../../connection/dry-run.ts'
 import { editFlag } from '../../connection/edit-flags.ts'
 import {
   addConnectionOptions,
+  formatScopeOptions,
   reasonOption,
   type Session,
   type Start,
-  scopeOptions,
-  yamlOf,
+  toYaml,
 } from '../../connection/session.ts'
-import { conditionMistakes, conditionOf } from '../../input/parse-condition.ts'
+import { findConditionMistakes, parseCondition } from '../../input/parse-condition.ts'
 import { readPercentage } from '../../input/read-percentage.ts'
-import { warningsOf } from '../../output/warnings-of.ts'
+import { formatWriteWarnings } from '../../output/format-write-warnings.ts'
 import { onlyOption, patchOthers } from './only-option.ts'
 
 interface Rule {
@@ -60,7 +60,7 @@ export function addRuleCommands(program: Command, start: Start): void {
   about('list', "list a flag's rules in order").action(
     start(async (session, key: string) => {
       const rules = await read(session, key)
-      const numbered = await Promise.all(rules.map(async (one, index) => `# ${index + 1}\n${await yamlOf([one])}`))
+      const numbered = await Promise.all(rules.map(async (one, index) => `# ${index + 1}\n${await toYaml([one])}`))
       await session.print({ rules }, () => numbered.join('') || `${key} has no rules.\n`)
     }),
   )
@@ -79,11 +79,11 @@ export function addRuleCommands(program: Command, start: Start): void {
       start((session, named: string, options: AddOptions) =>
         editFlag(session, named, async (flag, conditional) => {
           const { key } = flag
-          const rules = rulesIn(flag, session)
-          const conditions = options.if.map((text) => conditionOf(text, rules))
+          const rules = listRules(flag, session)
+          const conditions = options.if.map((text) => parseCondition(text, rules))
           const condition = conditions.length === 1 ? conditions[0] : { all: conditions }
           const { id, first, reason } = options
-          for (const mistake of new Set(options.if.flatMap((text) => conditionMistakes(text, rules))))
+          for (const mistake of new Set(options.if.flatMap((text) => findConditionMistakes(text, rules))))
             session.warn(mistake)
           const added: Rule = {
             ...(id !== undefined && { id }),
@@ -95,9 +95,9 @@ export function addRuleCommands(program: Command, start: Start): void {
             const message = `${key} already has this rule, and now leaves everyone else off`
             return write(conditional, key, { rules, ...patchOthers(session, flag, options), reason, message })
           }
-          const place = first ? 0 : placeOfNewRule(rules as readonly StoredRule[])
+          const place = first ? 0 : findNewRuleIndex(rules as readonly StoredRule[])
           const kept =
-            !first && (rules as readonly StoredRule[]).slice(place).some(isForExisting)
+            !first && (rules as readonly StoredRule[]).slice(place).some(isExistingUsersRule)
               ? ', before the rules that keep existing users'
               : ''
           await write(conditional, key, {
@@ -118,11 +118,13 @@ export function addRuleCommands(program: Command, start: Start): void {
       start((session, named: string, id: string, { reason }: { reason?: string }) =>
         editFlag(session, named, async (flag, conditional) => {
           const { key } = flag
-          const rules = rulesIn(flag, session)
+          const rules = listRules(flag, session)
           const at = findRuleIndex(rules, id)
           const left = rules.filter((_, index) => index !== at)
           if (left.length === rules.length)
-            throw new CommandError(`${key} has no rule ${id}: see flags-mesh rule list ${key}${scopeOptions(session)}.`)
+            throw new CommandError(
+              `${key} has no rule ${id}: see flags-mesh rule list ${key}${formatScopeOptions(session)}.`,
+            )
           await write(conditional, key, { rules: left, reason, message: `Removed rule ${id} of ${key}` })
         }),
       ),
@@ -135,10 +137,10 @@ function buildServe(
   { serve, percentage }: AddOptions,
 ): Serve {
   if (percentage === undefined) return { variation: serve }
-  const { targeting } = settingsIn(flag, environment)
+  const { targeting } = getEffectiveSettings(flag, environment)
   const names = Object.keys(flag.variations)
   if (!names.includes(serve)) throw new CommandError(`${flag.key} has no variation ${serve}, only ${names.join(', ')}.`)
-  const split = percentageServe(readPercentage(percentage), names, targeting, serve)
+  const split = createPercentageServe(readPercentage(percentage), names, targeting, serve)
   if (typeof split === 'string')
     throw new CommandError(
       `${flag.key} has no off variation for the rest of these users. Add the rule without --percentage, then give each variation its share with rollout --rule.`,
@@ -148,13 +150,13 @@ function buildServe(
 
 async function read(session: Session, key: string): Promise<readonly Rule[]> {
   const { api, namespace, environment } = session
-  const path = pathOf('flags', key)
+  const path = buildApiPath('flags', key)
   const flag = await api.request({ method: 'GET', path, query: { namespace, environment } })
   return (flag as Flag).rules ?? []
 }
 
-function rulesIn(flag: Flag, { environment = defaultEnvironment }: Session): readonly Rule[] {
-  return settingsIn(flag, environment).targeting.rules ?? []
+function listRules(flag: Flag, { environment = defaultEnvironment }: Session): readonly Rule[] {
+  return getEffectiveSettings(flag, environment).targeting.rules ?? []
 }
 
 interface Writing extends Pick<Targeting, 'fallthrough'> {
@@ -165,9 +167,9 @@ interface Writing extends Pick<Targeting, 'fallthrough'> {
 
 async function write(session: Session, key: string, { reason, message, ...patch }: Writing): Promise<void> {
   const { api, namespace, environment, print } = session
-  const path = pathOf('flags', key)
+  const path = buildApiPath('flags', key)
   const query = { namespace, environment, reason }
   const request = { method: 'PATCH', path, query, body: JSON.stringify(patch) } as const
   const flag = (await api.request(request)) as Flag
-  await print(flag, () => `${message}.\n${warningsOf(flag, environment)}`)
+  await print(flag, () => `${message}.\n${formatWriteWarnings(flag, environment)}`)
 }

@@ -1,21 +1,25 @@
 import { type Command, Option } from 'commander'
 import { clusterNow } from '../../../base/cluster-clock.ts'
 import { peerWaitMs } from '../../../base/limits.ts'
-import { shellWord } from '../../../base/text/shell-word.ts'
+import { quoteForShell } from '../../../base/text/quote-for-shell.ts'
 import { isOnAt } from '../../../evaluation/compile/time/schedule.ts'
-import { defaultEnvironment, environmentsWith, settingsIn } from '../../../evaluation/model/effective-settings.ts'
+import {
+  defaultEnvironment,
+  getEffectiveSettings,
+  listOverridingEnvironments,
+} from '../../../evaluation/model/effective-settings.ts'
 import type { Flag, SwitchStep } from '../../../evaluation/model/model.ts'
 import { findFalseVariation } from '../../../evaluation/model/served.ts'
-import { stopText } from '../../../evaluation/model/stop.ts'
+import { describeStop } from '../../../evaluation/model/stop.ts'
 import { CommandError } from '../../command-error.ts'
 import { editFlags } from '../../connection/edit-flags.ts'
 import { followRenames } from '../../connection/follow-renames.ts'
-import { readHeldStops, stopSentence } from '../../connection/read-stops.ts'
+import { formatStop, readHeldStops } from '../../connection/read-stops.ts'
 import { addConnectionOptions, formerYesOption, type Session, type Start } from '../../connection/session.ts'
 import { parseLater } from '../../input/time-options.ts'
-import { utcTime } from '../../output/ago.ts'
-import { endedSchedule } from '../../output/change-text.ts'
-import { type EditOptions, editing, patch } from './patch.ts'
+import { describeCanceledSchedule } from '../../output/change-text.ts'
+import { formatUtcTime } from '../../output/format-ago.ts'
+import { createEditCommand, type EditOptions, patchFlags } from './patch.ts'
 
 interface SwitchOptions extends EditOptions {
   readonly at?: string
@@ -31,7 +35,7 @@ With --wait, the exit code is 1 if a node or client has not confirmed the change
 /** `on` and `off`, which change one flag or several in one write. */
 export function addSwitchCommands(program: Command, start: Start): void {
   for (const [name, enabled] of [['on', true] as const, ['off', false] as const]) {
-    const command = editing(
+    const command = createEditCommand(
       program,
       name,
       `turn flags ${name}${enabled ? '' : ', so that all users get their off variation'}`,
@@ -77,15 +81,17 @@ async function writeSwitches(
   const details = `${ended}${options.hold ? holdText : stops}`
   const withoutOffValue = enabled
     ? []
-    : flags.filter((flag) => settingsIn(flag, environment ?? defaultEnvironment).targeting.offVariation === undefined)
+    : flags.filter(
+        (flag) => getEffectiveSettings(flag, environment ?? defaultEnvironment).targeting.offVariation === undefined,
+      )
   for (const flag of withoutOffValue) session.warn(describeMissingOffVariation(flag, environment))
   const switched = { enabled, isPartial, keysWithoutOffValue: withoutOffValue.map(({ key }) => key) }
-  await patch(session, patches, { ...options, environment, message, details, switched })
+  await patchFlags(session, patches, { ...options, environment, message, details, switched })
 }
 
 function describeMissingOffVariation(flag: Flag, environment: string | undefined): string {
   const command = [
-    `flags-mesh set ${shellWord(flag.key)} offVariation=${shellWord(findFalseVariation(flag) ?? 'NAME')}`,
+    `flags-mesh set ${quoteForShell(flag.key)} offVariation=${quoteForShell(findFalseVariation(flag) ?? 'NAME')}`,
     ...(flag.namespace === 'default' ? [] : ['-n', flag.namespace]),
     ...(environment === undefined ? [] : ['-e', environment]),
   ]
@@ -103,15 +109,17 @@ async function checkEndedStops(session: Session, flags: readonly Flag[], started
     if (!stop) return ''
     if (wasStuckAt(Date.parse(stop.at)))
       throw new CommandError(
-        `${stopSentence(stop)} That happened after this command started, so nothing was changed. To override it, run the command again.`,
+        `${formatStop(stop)} That happened after this command started, so nothing was changed. To override it, run the command again.`,
       )
-    return ` ${flags.length > 1 ? flag.key : 'It'} had been stopped: ${stopText(stop, utcTime(stop.at))}.`
+    return ` ${flags.length > 1 ? flag.key : 'It'} had been stopped: ${describeStop(stop, formatUtcTime(stop.at))}.`
   })
   return texts.join('')
 }
 
 function endedSchedules(flags: readonly Flag[], environment = defaultEnvironment): string {
-  return flags.map((flag) => endedSchedule(flag.key, settingsIn(flag, environment).switchSchedule)).join('')
+  return flags
+    .map((flag) => describeCanceledSchedule(flag.key, getEffectiveSettings(flag, environment).switchSchedule))
+    .join('')
 }
 
 function isDefault(environment: string | undefined): boolean {
@@ -120,14 +128,14 @@ function isDefault(environment: string | undefined): boolean {
 
 /** True if an environment keeps the other state after a change of `default`. */
 function differsSomewhere(flag: Flag, enabled: boolean): boolean {
-  return environmentsWith(flag, 'enabled', 'switchSchedule').some(
-    (name) => isOnAt(settingsIn(flag, name), clusterNow()) !== enabled,
+  return listOverridingEnvironments(flag, 'enabled', 'switchSchedule').some(
+    (name) => isOnAt(getEffectiveSettings(flag, name), clusterNow()) !== enabled,
   )
 }
 
 /** Returns the patch that adds a step to the schedule of a switch, or replaces the one at the same time. */
 function withStep(flag: Flag, environment: string | undefined, step: SwitchStep): object {
-  const { switchSchedule } = settingsIn(flag, environment ?? defaultEnvironment)
+  const { switchSchedule } = getEffectiveSettings(flag, environment ?? defaultEnvironment)
   const others = switchSchedule.filter(({ at }) => Date.parse(at) !== Date.parse(step.at))
   return { switchSchedule: [...others, step].toSorted((one, other) => Date.parse(one.at) - Date.parse(other.at)) }
 }

@@ -1,15 +1,15 @@
 import { describeAudience } from '../../../authoring/description/settings-text.ts'
-import { uncapitalized } from '../../../authoring/description/words.ts'
-import { servedIn } from '../../../evaluation/model/served.ts'
+import { uncapitalize } from '../../../authoring/description/words.ts'
+import { resolveDefaultResult } from '../../../evaluation/model/served.ts'
 import type { Flag } from '../../api/types.ts'
-import { describeOffValue } from '../../changes/served-words.ts'
+import { describeOffValue } from '../../changes/describe-served.ts'
 import { now } from '../../components/format.ts'
 import { type Selection, SelectRow } from '../../components/selection.tsx'
 import { DaySpark } from '../../components/spark.tsx'
 import { Ago } from '../../components/time.tsx'
 import { Switch } from '../../flags/switch.tsx'
 import type { Day, Staleness } from '../../page-feature.ts'
-import { environment, isProduction, may } from '../../state/scope.ts'
+import { environment, hasPermission, isProduction } from '../../state/scope.ts'
 import { texts } from '../../texts.ts'
 import { flagPath } from '../paths.ts'
 import { Lifecycle } from './lifecycle.tsx'
@@ -31,7 +31,7 @@ export function FlagRow({ flag, environments, index, filled, day, stale, selecti
   const about = flag.description ?? flag.name ?? flag.tags?.join(', ')
   return (
     <tr aria-rowindex={index}>
-      {may('write') && <SelectRow selection={selection} name={flag.key} />}
+      {hasPermission('write') && <SelectRow selection={selection} name={flag.key} />}
       <td>
         <a class="flagcell" href={flagPath(flag.key)}>
           <span class="key" dir="auto">
@@ -72,10 +72,10 @@ export function FlagRow({ flag, environments, index, filled, day, stale, selecti
 }
 
 function InEnvironment({ flag, name }: { readonly flag: Flag; readonly name: string }) {
-  const { enabled } = servedIn(flag, name, now.value)
+  const { enabled } = resolveDefaultResult(flag, name, now.value)
   const text = enabled
     ? describeAudience(flag, name, now.value)
-    : uncapitalized(describeOffValue(flag, name) ?? texts.off)
+    : uncapitalize(describeOffValue(flag, name) ?? texts.off)
   return (
     <div class="env">
       <Switch flag={flag} environment={name} enabled={enabled} />

@@ -2,18 +2,23 @@ import { useLayoutEffect } from 'preact/hooks'
 import { useRoute } from 'preact-iso/router'
 import { describeNextStep, describeShares } from '../../../authoring/description/settings-text.ts'
 import type { PendingStep } from '../../../evaluation/model/pending-steps.ts'
-import { type Running, rolledOut, rolloutIn, runningIn } from '../../../evaluation/model/served.ts'
+import {
+  findDefaultRollout,
+  findRolloutShare,
+  listRunningRollouts,
+  type RunningRollout,
+} from '../../../evaluation/model/served.ts'
 import type { Flag, Rollout } from '../../api/types.ts'
-import { exactTime, now } from '../../components/format.ts'
+import { formatExactTime, now } from '../../components/format.ts'
 import { EnvironmentBadge } from '../../components/reason-dialog.tsx'
 import { Empty } from '../../components/states.tsx'
 import { Stops } from '../../flags/stops.tsx'
 import { KillSwitch, switchingOff } from '../../flags/switch.tsx'
-import { Division } from '../../flags/variation.tsx'
+import { WeightBar } from '../../flags/variation.tsx'
 import { Panels } from '../../frame/panels.tsx'
 import { useFeatures } from '../../page-feature.ts'
 import { isLoaded } from '../../state/flags.ts'
-import { environment, flags, may } from '../../state/scope.ts'
+import { environment, flags, hasPermission } from '../../state/scope.ts'
 import { listen } from '../../state/shortcuts.ts'
 import { texts } from '../../texts.ts'
 import { RecentChanges } from '../flag/history.tsx'
@@ -27,15 +32,15 @@ const t = texts.rollouts
 export function RolloutScreen() {
   const { key = '' } = useRoute().params
   const flag = flags.value.get(key)
-  const [running] = flag ? runningIn([flag], environment.value, now.value) : []
-  const rollout = flag && rolloutIn(flag, environment.value)
+  const [running] = flag ? listRunningRollouts([flag], environment.value, now.value) : []
+  const rollout = flag && findDefaultRollout(flag, environment.value)
   // Users who look for the cause of a stop need its guards and its history.
   const watched = running || rollout?.guards || rollout?.release?.stopIf ? rollout : undefined
   useLayoutEffect(() => {
     const act = (selector: string, how: 'click' | 'focus') => () =>
       document.querySelector<HTMLElement>(selector)?.[how]()
     const kill = () => {
-      if (flag && may('write')) switchingOff.value = { flag, environment: environment.peek() }
+      if (flag && hasPermission('write')) switchingOff.value = { flag, environment: environment.peek() }
     }
     return listen({ p: act('.pause', 'click'), n: act('.hasten', 'click'), u: act('.event .btn', 'focus'), K: kill })
   }, [flag])
@@ -64,12 +69,12 @@ export function RolloutScreen() {
   )
 }
 
-function Now({ running: { flag, weights, next } }: { readonly running: Running }) {
+function Now({ running: { flag, weights, next } }: { readonly running: RunningRollout }) {
   return (
     <span class="share">
-      <Division flag={flag} weights={weights} />
+      <WeightBar flag={flag} weights={weights} />
       <b>{describeShares(flag, weights)}</b>
-      {next?.at && <span class="quiet">{t.soon(describeShares(flag, next.weights), exactTime(next.at))}</span>}
+      {next?.at && <span class="quiet">{t.soon(describeShares(flag, next.weights), formatExactTime(next.at))}</span>}
     </span>
   )
 }
@@ -81,7 +86,7 @@ function Waiting({ flag, step }: { readonly flag: Flag; readonly step: PendingSt
 
 function Watched({ flag, rollout }: { readonly flag: Flag; readonly rollout: Rollout }) {
   const { schedule = [], weights } = rollout
-  const share = (of: typeof weights) => rolledOut(flag, { enabled: true, weights: of })
+  const share = (of: typeof weights) => findRolloutShare(flag, { enabled: true, weights: of })
   const first = share(weights)
   return (
     <div class="two">
@@ -102,7 +107,7 @@ function Watched({ flag, rollout }: { readonly flag: Flag; readonly rollout: Rol
 }
 
 function Over({ name, flag }: { readonly name: string; readonly flag: Flag | undefined }) {
-  const next = flag && describeNextStep(flag, environment.value, now.value, exactTime)
+  const next = flag && describeNextStep(flag, environment.value, now.value, formatExactTime)
   return (
     <Empty icon="rollouts" heading={t.over(name, environment.value)} text={next ? t.upcoming(next) : t.overText}>
       <a class="btn" href={flagPath(name)}>

@@ -1,13 +1,13 @@
 import { useEffect, useState } from 'preact/hooks'
 import { useRoute } from 'preact-iso/router'
-import { scheduleLines } from '../../../authoring/description/schedule-lines.ts'
+import { describeSchedule } from '../../../authoring/description/describe-schedule.ts'
 import { clusterNow } from '../../../base/cluster-clock.ts'
-import { ask, type Options, Problem } from '../../../dashboard/api/client.ts'
+import { callApi, type Options, Problem } from '../../../dashboard/api/client.ts'
 import type { Flag, Proposal } from '../../../dashboard/api/types.ts'
-import { issueWords } from '../../../dashboard/changes/issue-words.ts'
-import { differences } from '../../../dashboard/changes/lines.ts'
-import { servedWords } from '../../../dashboard/changes/served-words.ts'
-import { exactTime, now } from '../../../dashboard/components/format.ts'
+import { describeIssue } from '../../../dashboard/changes/describe-issue.ts'
+import { describeServed } from '../../../dashboard/changes/describe-served.ts'
+import { listDifferences } from '../../../dashboard/changes/lines.ts'
+import { formatExactTime, now } from '../../../dashboard/components/format.ts'
 import { Card } from '../../../dashboard/components/layout.tsx'
 import { ErrorMessage, Skeleton } from '../../../dashboard/components/states.tsx'
 import { Ago } from '../../../dashboard/components/time.tsx'
@@ -20,17 +20,17 @@ import { proposalsPath } from '../../../dashboard/screens/paths.ts'
 import { chooseNamespace } from '../../../dashboard/state/connection.ts'
 import { mesh } from '../../../dashboard/state/mesh.ts'
 import { flags, namespace } from '../../../dashboard/state/scope.ts'
-import { show } from '../../../dashboard/state/toast.ts'
+import { showToast } from '../../../dashboard/state/toast.ts'
 import { undoWrite } from '../../../dashboard/state/undo.ts'
 import { useMoveOn } from '../../../dashboard/state/use-navigation.ts'
 import { useResponse } from '../../../dashboard/state/use-response.ts'
 import { texts } from '../../../dashboard/texts.ts'
-import { addedStepsMs, addsSteps, changedFlags } from '../model/changed-flags.ts'
+import { addsSteps, listAddedStepTimes, listChangedFlags } from '../model/list-changed-flags.ts'
 import { listEdits } from '../model/list-edits.ts'
 import { ClosedProposal } from './closed.tsx'
 import { Decision } from './decision.tsx'
 import { DormantSettings } from './dormant-settings.tsx'
-import { titleOf } from './proposals.tsx'
+import { formatTitle } from './proposals.tsx'
 import { StateBadge } from './state-badge.tsx'
 import { proposalTexts as t } from './texts.ts'
 
@@ -50,11 +50,11 @@ export function ProposalScreen() {
     setRejection(undefined)
     try {
       if (action === '') {
-        await ask(path, { method: 'DELETE', warnings: 'toast' })
+        await callApi(path, { method: 'DELETE', warnings: 'toast' })
         return moveOn(proposalsPath)
       }
       const reviewed = proposal?.warnings
-      const { body } = await ask<Proposal>(`${path}/${action}`, {
+      const { body } = await callApi<Proposal>(`${path}/${action}`, {
         method: 'POST',
         reviewed,
         ...options,
@@ -70,7 +70,7 @@ export function ProposalScreen() {
     <section class="screen" aria-labelledby="heading">
       <div class="head">
         <h1 id="heading" dir="auto">
-          {proposal ? titleOf(proposal) : t.title}
+          {proposal ? formatTitle(proposal) : t.title}
         </h1>
         {proposal && <Summary proposal={proposal} />}
       </div>
@@ -89,7 +89,7 @@ export function ProposalScreen() {
             <Planned proposal={proposal} />
             {proposal.warnings?.map((warning) => (
               <p key={warning.message} class="note">
-                {issueWords(warning)}
+                {describeIssue(warning)}
               </p>
             ))}
             <Card heading={texts.impact.settings}>
@@ -97,7 +97,7 @@ export function ProposalScreen() {
                 {listEdits(proposal.changes).map((change) => (
                   <PlannedChange key={`${change.kind} ${change.namespace} ${change.key}`} change={change}>
                     {change.change === 'created' && (
-                      <DifferenceList differences={differences(null, change.after ?? null)} />
+                      <DifferenceList differences={listDifferences(null, change.after ?? null)} />
                     )}
                     {proposal.state === 'outdated' && <ChangedSince change={change} />}
                   </PlannedChange>
@@ -109,7 +109,7 @@ export function ProposalScreen() {
           <Decision
             key={id}
             proposal={proposal}
-            isLate={stepsOf(proposal).some(({ atMs }) => atMs <= now.value)}
+            isLate={listAddedSteps(proposal).some(({ atMs }) => atMs <= now.value)}
             refusal={rejection}
             onSend={(action, comment) =>
               void send(action, comment === undefined ? {} : { body: { comment: comment || undefined } })
@@ -133,16 +133,19 @@ interface AddedStep {
 }
 
 /** Returns the scheduled steps that a proposal adds in its protected environments. */
-function stepsOf(proposal: Proposal): readonly AddedStep[] {
-  return changedFlags(proposal).flatMap(({ before, after, environment }) =>
-    addedStepsMs(before, after, environment).map((atMs) => ({ atMs, words: servedWords(after, environment, atMs) })),
+function listAddedSteps(proposal: Proposal): readonly AddedStep[] {
+  return listChangedFlags(proposal).flatMap(({ before, after, environment }) =>
+    listAddedStepTimes(before, after, environment).map((atMs) => ({
+      atMs,
+      words: describeServed(after, environment, atMs),
+    })),
   )
 }
 
 /** Shows the stops that the proposal concerns and its schedules, and warns if a step has passed. */
 function Planned({ proposal }: { readonly proposal: Proposal }) {
-  const passed = stepsOf(proposal).findLast(({ atMs }) => atMs <= now.value)
-  const changed = changedFlags(proposal)
+  const passed = listAddedSteps(proposal).findLast(({ atMs }) => atMs <= now.value)
+  const changed = listChangedFlags(proposal)
   const scheduled = changed.filter((change) => addsSteps(change, now.value))
   // An import can change thousands of flags, and the stops of each take a request.
   const [only] = proposal.changes.length === 1 && proposal.state === 'open' ? changed : []
@@ -156,7 +159,7 @@ function Planned({ proposal }: { readonly proposal: Proposal }) {
           <div class="body">
             <PlanList
               label={t.plan(after.key, environment)}
-              lines={scheduleLines(after, environment, { label: t.afterApproval, atMs: now.value }, exactTime)}
+              lines={describeSchedule(after, environment, { label: t.afterApproval, atMs: now.value }, formatExactTime)}
             />
           </div>
         </Card>
@@ -172,7 +175,7 @@ function ChangedSince({ change: { kind, namespace: at, key, before } }: { readon
   return (
     <>
       <p>{t.changedSince}</p>
-      <DifferenceList differences={differences(before, current)} />
+      <DifferenceList differences={listDifferences(before, current)} />
     </>
   )
 }
@@ -181,8 +184,9 @@ function ChangedSince({ change: { kind, namespace: at, key, before } }: { readon
 function showApplied({ changes, environments }: Proposal, version: string): void {
   const [change]: readonly PlannedOne[] = changes
   const after = change?.kind === 'flag' ? (change.after as Flag | undefined) : undefined
-  const words = after && environments.map(({ environment }) => servedWords(after, environment, clusterNow())).join('. ')
-  show({
+  const words =
+    after && environments.map(({ environment }) => describeServed(after, environment, clusterNow())).join('. ')
+  showToast({
     text: words || t.states.applied,
     undo: () => void undoWrite({ version }),
   })

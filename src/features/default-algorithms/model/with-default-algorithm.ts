@@ -1,7 +1,7 @@
 import { isDefaultStickiness } from '../../../authoring/edits/default-stickiness.ts'
-import { needsOwnHash, predecessorIn, rolloutOf } from '../../../authoring/edits/keep-hashes.ts'
+import { findPredecessor, findRollout, needsOwnHash } from '../../../authoring/edits/keep-hashes.ts'
 import { isObject } from '../../../base/is-object.ts'
-import { defaultEnvironment, settingsIn } from '../../../evaluation/model/effective-settings.ts'
+import { defaultEnvironment, getEffectiveSettings } from '../../../evaluation/model/effective-settings.ts'
 import type {
   FlagDefinition,
   Rollout,
@@ -28,11 +28,11 @@ export function withDefaultAlgorithm(
   algorithm: DefaultAlgorithm,
 ): FlagDefinition {
   function completed<Holder extends Targeting>(holder: Holder, environment: string): Holder {
-    const former = stored ? settingsIn(stored, environment).targeting : {}
+    const former = stored ? getEffectiveSettings(stored, environment).targeting : {}
     function complete(serve: Serve, rule?: Rule): Serve {
-      const rollout = rolloutOf(serve)
+      const rollout = findRollout(serve)
       if (!rollout) return serve
-      const predecessor = predecessorIn(former, rollout, rule)
+      const predecessor = findPredecessor(former, rollout, rule)
       const named = rollout.algorithm ? rollout : addAlgorithm(rollout, predecessor, flag, algorithm)
       const fitted = named.algorithm?.startsWith(algorithm)
         ? fitToVendor(named, predecessor, flag, !rollout.algorithm)

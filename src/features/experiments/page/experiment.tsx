@@ -1,13 +1,13 @@
 import { useState } from 'preact/hooks'
-import { Problem, pathOf } from '../../../dashboard/api/client.ts'
+import { buildApiPath, Problem } from '../../../dashboard/api/client.ts'
 import type { Flag } from '../../../dashboard/api/types.ts'
 import { Button } from '../../../dashboard/components/button.tsx'
-import { count, now } from '../../../dashboard/components/format.ts'
+import { formatCount, now } from '../../../dashboard/components/format.ts'
 import { ErrorMessage } from '../../../dashboard/components/states.tsx'
 import { Ago } from '../../../dashboard/components/time.tsx'
 import { Variation } from '../../../dashboard/flags/variation.tsx'
 import { Panels } from '../../../dashboard/frame/panels.tsx'
-import { environment, may, namespace } from '../../../dashboard/state/scope.ts'
+import { environment, hasPermission, namespace } from '../../../dashboard/state/scope.ts'
 import { useResponse } from '../../../dashboard/state/use-response.ts'
 import { taskTexts } from '../../../dashboard/texts/tasks.ts'
 import { texts } from '../../../dashboard/texts.ts'
@@ -16,13 +16,13 @@ import { isEnrolling } from '../model/plan-start.ts'
 import { DifferenceBar } from './difference-bar.tsx'
 import { ExperimentForm } from './experiment-form.tsx'
 import {
-  certainty,
-  differenceText,
-  estimateText,
+  classifySignificance,
+  findWinner,
+  formatDifference,
+  formatEstimate,
+  formatSigned,
   type OutcomeEvent,
-  signedText,
   type Winner,
-  winnerOf,
 } from './outcome-words.ts'
 import { ServeWinner } from './serve-winner.tsx'
 import { experimentTexts as t } from './texts.ts'
@@ -51,7 +51,7 @@ interface Report {
  */
 export function Experiment({ flag, isPart }: { readonly flag: Flag; readonly isPart?: boolean }) {
   const query = { namespace: namespace.value, environment: environment.value }
-  const path = `${pathOf('flags', flag.key)}/experiment`
+  const path = `${buildApiPath('flags', flag.key)}/experiment`
   const { body, problem } = useResponse<Report>(path, query, `${flag.version} ${Math.floor(now.value / minuteMs)}`)
   const [form, setForm] = useState<FormMode>()
   if (problem && !(problem instanceof Problem && problem.status === 404)) return <ErrorMessage problem={problem} />
@@ -98,7 +98,7 @@ function EarlierFindings({ flag, report }: FindingsProps) {
 
 function Findings({ flag, report: body, onOpen }: FindingsProps) {
   const [event] = body.events
-  const winner = event && !body.sampleRatio.mismatch ? winnerOf(event, body.control) : undefined
+  const winner = event && !body.sampleRatio.mismatch ? findWinner(event, body.control) : undefined
   const isYoung = body.since !== undefined && now.value - Date.parse(body.since) < weekMs
   const canStart = body.subjects === 0 && !isEnrolling(flag, environment.value, now.value)
   return (
@@ -111,10 +111,10 @@ function Findings({ flag, report: body, onOpen }: FindingsProps) {
         )}
         <div class="fields">
           <h2 class="finding grow">{event && winner ? winnerText(event, winner) : body.verdict}</h2>
-          {onOpen && may('write') && body.endedAt && (
+          {onOpen && hasPermission('write') && body.endedAt && (
             <Button onClick={() => onOpen('edit')}>{flag.experiment ? texts.edit : t.startAnother}</Button>
           )}
-          {onOpen && may('write') && !body.endedAt && (
+          {onOpen && hasPermission('write') && !body.endedAt && (
             <>
               {winner && <ServeWinner flag={flag} variation={winner.best.variation} isEarly={isYoung} />}
               {canStart && (
@@ -150,12 +150,13 @@ function Findings({ flag, report: body, onOpen }: FindingsProps) {
 }
 
 function winnerText(event: OutcomeEvent, { best, other }: Winner): string {
-  const resultOf = ({ estimate, variation }: Winner['best']) => t.resultWith(estimateText(event, estimate), variation)
-  return t.results(t.metrics[event.kind](event.name), resultOf(best), resultOf(other))
+  const describeResult = ({ estimate, variation }: Winner['best']) =>
+    t.resultWith(formatEstimate(event, estimate), variation)
+  return t.results(t.metrics[event.kind](event.name), describeResult(best), describeResult(other))
 }
 
 function differenceSentence(event: OutcomeEvent, { difference: { low, high, estimate } }: Winner): string {
-  return t.difference(differenceText(event, estimate), signedText(event, low), signedText(event, high))
+  return t.difference(formatDifference(event, estimate), formatSigned(event, low), formatSigned(event, high))
 }
 
 interface OutcomesProps {
@@ -189,14 +190,16 @@ function Outcomes({ flag, event, control }: OutcomesProps) {
                 <Variation flag={flag} name={variation} />
               </td>
               <td class="num" data-label={t.people}>
-                {count(subjects)}
+                {formatCount(subjects)}
               </td>
               <td class="num" data-label={t.kinds[kind]}>
-                {estimateText(event, estimate)}
+                {formatEstimate(event, estimate)}
               </td>
               <td class="num" data-label={difference && t.differenceHead}>
                 {difference && (
-                  <b class={colors[certainty(event, difference)]}>{differenceText(event, difference.estimate)}</b>
+                  <b class={colors[classifySignificance(event, difference)]}>
+                    {formatDifference(event, difference.estimate)}
+                  </b>
                 )}
               </td>
               <td data-label={variation === control ? undefined : t.against(control)}>
@@ -205,8 +208,8 @@ function Outcomes({ flag, event, control }: OutcomesProps) {
                     difference={difference}
                     reach={reach}
                     isBetterDown={better === 'down'}
-                    label={t.between(signedText(event, difference.low), signedText(event, difference.high))}
-                    ends={[signedText(event, -reach), signedText(event, reach)]}
+                    label={t.between(formatSigned(event, difference.low), formatSigned(event, difference.high))}
+                    ends={[formatSigned(event, -reach), formatSigned(event, reach)]}
                   />
                 )}
                 {!difference && variation !== control && <span class="quiet">{t.tooFew}</span>}

@@ -5,12 +5,12 @@ import { ReasonDialog } from '../../../dashboard/components/reason-dialog.tsx'
 import { PatchPreview } from '../../../dashboard/flags/impact.tsx'
 import { inheritedText } from '../../../dashboard/flags/turn-on-dialog.tsx'
 import { protections } from '../../../dashboard/state/approvals.ts'
-import { environmentsServed } from '../../../dashboard/state/flip.ts'
+import { findFallthroughEnvironments } from '../../../dashboard/state/flip.ts'
 import { environment, isProduction } from '../../../dashboard/state/scope.ts'
 import { showProblem } from '../../../dashboard/state/toast.ts'
 import { showWritten } from '../../../dashboard/state/undo.ts'
 import { patchFlag } from '../../../dashboard/state/writes.ts'
-import { patchIn } from '../../../evaluation/model/effective-settings.ts'
+import { toFlagPatch } from '../../../evaluation/model/effective-settings.ts'
 import { listOtherEnvironments } from './other-environments.ts'
 import { experimentTexts as t } from './texts.ts'
 
@@ -27,11 +27,11 @@ export function ServeWinner({ flag, variation, isEarly }: ServeWinnerProps) {
   const [wantsToEnd, setEnding] = useState<boolean>()
   const others = listOtherEnvironments(flag)
   const name = environment.value
-  const affected = environmentsServed(flag, name, { variation })
+  const affected = findFallthroughEnvironments(flag, name, { variation })
   const production = affected.filter(isProduction)
   // By default, the experiment continues if production does not get the winner.
   const isEnding = wantsToEnd ?? others.filter(isProduction).every((one) => affected.includes(one))
-  const patch = { ...patchIn(name, { fallthrough: { variation } }), ...(isEnding && { experiment: null }) }
+  const patch = { ...toFlagPatch(name, { fallthrough: { variation } }), ...(isEnding && { experiment: null }) }
   async function serve(reason: string): Promise<void> {
     try {
       await patchFlag(flag.key, patch, { query: { reason }, headers: { 'if-match': `"${flag.version}"` } })

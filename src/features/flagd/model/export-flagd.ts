@@ -1,12 +1,12 @@
 import { isObject } from '../../../base/is-object.ts'
 import { compileAllocations } from '../../../evaluation/compile/time/schedule.ts'
-import { type EffectiveSettings, settingsIn } from '../../../evaluation/model/effective-settings.ts'
+import { type EffectiveSettings, getEffectiveSettings } from '../../../evaluation/model/effective-settings.ts'
 import type { FlagDefinition, Json, Rollout, Serve, Weight } from '../../../evaluation/model/model.ts'
 import { bucketsCount } from '../../../evaluation/model/names.ts'
 import { type Variations, weightWithoutSubject } from '../../../evaluation/model/without-subject.ts'
 import type { ExportSource } from '../../../formats/export-source.ts'
 import { exportedVariations } from '../../../formats/exported-variations.ts'
-import { Inexpressible, oneAttribute } from '../../../formats/inexpressible.ts'
+import { Inexpressible, requireSingleAttribute } from '../../../formats/inexpressible.ts'
 import { variable } from '../../../formats/json-logic/comparison-logic.ts'
 import {
   type Branch,
@@ -66,8 +66,8 @@ class FlagdExport {
 
   constructor(flag: FlagDefinition, environment: string, source: ExportSource, hasStrictIn: boolean) {
     this.#flag = { ...flag, variations: exportedVariations(flag, environment) }
-    this.#settings = withoutPastSteps(settingsIn(flag, environment), source.nowMs)
-    this.#dialect = this.#dialectOf(hasStrictIn)
+    this.#settings = withoutPastSteps(getEffectiveSettings(flag, environment), source.nowMs)
+    this.#dialect = this.#getDialect(hasStrictIn)
     this.#logic = new FlagLogic(source, environment, this.#dialect)
   }
 
@@ -112,7 +112,7 @@ class FlagdExport {
     return this.#copiesShares ? withKnownHash(targeting) : targeting
   }
 
-  #dialectOf(hasStrictIn: boolean): FlagDialect {
+  #getDialect(hasStrictIn: boolean): FlagDialect {
     return {
       isText,
       hasFlagdOperators: true,
@@ -143,7 +143,7 @@ class FlagdExport {
     if (rollout.algorithm !== 'flagd')
       throw new Inexpressible(`its percentages use the algorithm "${rollout.algorithm}", and flagd has only "flagd"`)
     if (isCopy) this.#copiesShares = true
-    const shares = sharesOf(rollout, subjectOf(rollout, flagKey, isCopy), this.#dialect)
+    const shares = exportShares(rollout, exportSubject(rollout, flagKey, isCopy), this.#dialect)
     return isCopy ? shares : withKnownHash(shares)
   }
 }
@@ -180,20 +180,20 @@ function servedToAll(
 }
 
 /** Returns the text to hash, or undefined for the default of `fractional`. */
-function subjectOf({ bucketBy, salt }: Rollout, flagKey: string, isCopy: boolean): Json | undefined {
+function exportSubject({ bucketBy, salt }: Rollout, flagKey: string, isCopy: boolean): Json | undefined {
   const prefix = salt ?? flagKey
   // flagd's evaluator for JavaScript hashes other characters differently.
   if (!/^\p{ASCII}*$/u.test(prefix)) throw new Inexpressible('the text for its percentages is not ASCII')
   if (bucketBy === undefined && salt === undefined && !isCopy) return undefined
   const key = salt === undefined && !isCopy ? { var: '$flagd.flagKey' } : prefix
-  return { cat: [key, variable(oneAttribute(bucketBy) ?? 'targetingKey')] }
+  return { cat: [key, variable(requireSingleAttribute(bucketBy) ?? 'targetingKey')] }
 }
 
-function sharesOf(rollout: Rollout, subject: Json | undefined, dialect: FlagDialect): Json {
+function exportShares(rollout: Rollout, subject: Json | undefined, dialect: FlagDialect): Json {
   const { schedule = [], bucketBy } = rollout
   if (rollout.curve === 'linear') throw new Inexpressible('its percentages change gradually')
   const fractional = (weights: readonly Weight[]): Json => {
-    const shares = partsOf(weights, rollout.buckets).map((one): Json => [...one])
+    const shares = weightsToParts(weights, rollout.buckets).map((one): Json => [...one])
     return { fractional: subject === undefined ? shares : [subject, ...shares] }
   }
   const steps = schedule.toReversed().flatMap(({ at, weights }) => [isSince(dialect, at), fractional(weights)])
@@ -202,8 +202,8 @@ function sharesOf(rollout: Rollout, subject: Json | undefined, dialect: FlagDial
   return subject === undefined || bucketBy !== undefined ? shares : { if: [targetingKey, shares, null] }
 }
 
-/** Restores the parts from which `weightsOfParts` calculated the weights, in the smallest whole numbers. */
-function partsOf(weights: readonly Weight[], buckets = bucketsCount): [variation: string, parts: number][] {
+/** Restores the parts from which `partsToWeights` calculated the weights, in the smallest whole numbers. */
+function weightsToParts(weights: readonly Weight[], buckets = bucketsCount): [variation: string, parts: number][] {
   const { ends } = compileAllocations({ weights }, () => undefined)[0] as { readonly ends: readonly number[] }
   const borders = ends.map((end) => Math.ceil((end * buckets) / bucketsCount))
   const parts = borders.map((border, index) => border - (borders[index - 1] ?? 0))

@@ -2,9 +2,9 @@ import type { Warning } from '../../../authoring/warnings/warning.ts'
 import type { InputIssue } from '../../../base/errors.ts'
 import { defaultEnvironment } from '../../../evaluation/model/effective-settings.ts'
 import type { Json } from '../../../evaluation/model/model.ts'
-import { commonType } from '../../../evaluation/model/values/typed-values.ts'
+import { findCommonType } from '../../../evaluation/model/values/typed-values.ts'
 import { joinPath, withoutUndefined } from '../../../evaluation/model/values/well-formed.ts'
-import { flagdForm } from '../../../formats/json-logic/flagd-forms.ts'
+import { readFlagdForm } from '../../../formats/json-logic/flagd-forms.ts'
 import { readVendor, type Translated, type TranslatedDocument } from '../../../formats/read-vendor.ts'
 import { type FlagdDocument, type FlagdFlag, flagdDocument, resolveReferences } from './flagd-document.ts'
 import { translateTargeting } from './flagd-targeting.ts'
@@ -28,16 +28,16 @@ import { translateTargeting } from './flagd-targeting.ts'
  * Throws FlagsError MALFORMED or INVALID with the path of each issue.
  */
 export function translateFlagd(body: unknown): TranslatedDocument {
-  const form = flagdForm(body)
+  const form = readFlagdForm(body)
   const warnings: Warning[] = []
   const document = readVendor(flagdDocument, form.document, {
     kind: 'a document of flagd: {"flags": {KEY: {"state", "variants", …}}}',
-    pathOf: form.pathOf,
+    toOriginalPath: form.toOriginalPath,
     warnings,
   })
   const faults: InputIssue[] = []
   const flags = Object.entries(document.flags).map(([key, flag]) => {
-    return translateFlag(key, flag, { document, origin: form.pathOf(joinPath('flags', key)), faults })
+    return translateFlag(key, flag, { document, origin: form.toOriginalPath(joinPath('flags', key)), faults })
   })
   return {
     flags,
@@ -63,7 +63,7 @@ function translateFlag(key: string, flag: FlagdFlag, { document, origin, faults 
     : resolveReferences(targeting, $evaluators, `${origin}.targeting`, faults)
   const definition = withoutUndefined({
     key,
-    type: commonType(Object.values(variants)) ?? 'json',
+    type: findCommonType(Object.values(variants)) ?? 'json',
     description: description ?? undefined,
     metadata: Object.keys(metadata).length > 0 ? metadata : undefined,
     variations: variants,

@@ -1,10 +1,10 @@
 import { z } from 'zod'
 import type { Json } from '../../../evaluation/model/model.ts'
-import { commonType } from '../../../evaluation/model/values/typed-values.ts'
+import { findCommonType } from '../../../evaluation/model/values/typed-values.ts'
 import { commandText } from '../command-text.ts'
-import { key, namespace, reason, writingTool } from '../tool.ts'
+import { defineWritingTool, key, namespace, reason } from '../tool.ts'
 
-export const createFlag = writingTool({
+export const createFlag = defineWritingTool({
   name: 'create_flag',
   title: 'Create a flag',
   description:
@@ -30,7 +30,7 @@ export const createFlag = writingTool({
   adds: true,
   async plan({ namespace, reason, ...flag }) {
     const { key, variations, description, owner, expectedUntil } = flag
-    const type = flag.type ?? (variations && (commonType(Object.values(variations) as Json[]) ?? 'json'))
+    const type = flag.type ?? (variations && (findCommonType(Object.values(variations) as Json[]) ?? 'json'))
     const [first] = Object.keys(variations ?? {})
     const serving = first === undefined ? {} : { offVariation: first, fallthrough: { variation: first } }
     const named = Object.entries(variations ?? {}).map(

@@ -1,7 +1,7 @@
 import { z } from 'zod'
-import { changeText, describeChanges } from '../../../authoring/description/describe-changes.ts'
+import { describeChanges, formatChange } from '../../../authoring/description/describe-changes.ts'
 import type { LogEntry } from '../../../catalog/audit-log/log-entry.ts'
-import { key, namespace, readingTool } from '../tool.ts'
+import { defineReadingTool, key, namespace } from '../tool.ts'
 
 /** An entry of `GET /audit`, with the definition before the change. */
 interface Entry extends Omit<LogEntry, 'before' | 'after'> {
@@ -10,7 +10,7 @@ interface Entry extends Omit<LogEntry, 'before' | 'after'> {
   readonly usersLeftOut?: number
 }
 
-export const listChanges = readingTool({
+export const listChanges = defineReadingTool({
   name: 'list_changes',
   title: 'List changes',
   description: 'Returns who changed what and why, newest first.',
@@ -33,7 +33,7 @@ export const listChanges = readingTool({
         approval,
         usersLeftOut,
         // A deletion removes everything.
-        differences: after ? describeChanges(before, after).map(changeText) : undefined,
+        differences: after ? describeChanges(before, after).map(formatChange) : undefined,
       }),
     )
     return { more: result.nextCursor === undefined ? undefined : 'Older changes exist.', changes }

@@ -1,8 +1,8 @@
 import { z } from 'zod'
-import { patchIn } from '../../../evaluation/model/effective-settings.ts'
+import { toFlagPatch } from '../../../evaluation/model/effective-settings.ts'
 import { findEnvironment } from '../api.ts'
 import { requestWithImpact } from '../request-with-impact.ts'
-import { environment, key, namespace, patch, readingTool } from '../tool.ts'
+import { defineReadingTool, environment, key, namespace, patch } from '../tool.ts'
 
 interface Preview {
   readonly context: object
@@ -11,7 +11,7 @@ interface Preview {
   readonly changes: boolean
 }
 
-export const previewChange = readingTool({
+export const previewChange = defineReadingTool({
   name: 'preview_change',
   title: 'Preview a change',
   description:
@@ -19,7 +19,7 @@ export const previewChange = readingTool({
   input: z.strictObject({ key, patch, contexts: z.array(z.looseObject({})).optional(), namespace, environment }),
   list: 'results',
   async read({ key, patch, contexts = [], ...query }, api) {
-    const body = { key, patch: patchIn(query.environment, patch), contexts }
+    const body = { key, patch: toFlagPatch(query.environment, patch), contexts }
     const result = await requestWithImpact(api, { method: 'POST', path: '/whatif', query, body })
     const results = (result.results as Preview[]).filter(({ changes }) => changes)
     return { ...result, environment: await findEnvironment(api, query), contexts: contexts.length, results }

@@ -1,11 +1,11 @@
-import { wallMsOf } from '../../../base/register.ts'
+import { stampToWallMs } from '../../../base/register.ts'
 import { staggerMs } from '../../../base/stagger-ms.ts'
 import { formatInstant, parseInstant } from '../../../evaluation/compile/time/instant.ts'
-import { patchIn } from '../../../evaluation/model/effective-settings.ts'
+import { toFlagPatch } from '../../../evaluation/model/effective-settings.ts'
 import type { Bandit, Weight } from '../../../evaluation/model/model.ts'
-import { rolloutIn } from '../../../evaluation/model/served.ts'
+import { findDefaultRollout } from '../../../evaluation/model/served.ts'
 import type { Ruleset } from '../../../evaluation/ruleset/ruleset.ts'
-import type { Compared } from '../../experiments/model/comparisons-in-force.ts'
+import type { ComparedRollout } from '../../experiments/model/active-comparisons.ts'
 import type { OutcomeTracker } from '../../experiments/model/outcome-tracker.ts'
 import type { Outcomes } from '../../experiments/model/statistics/difference.ts'
 import { thompsonWeights } from '../../experiments/model/statistics/thompson.ts'
@@ -33,29 +33,30 @@ export class BanditUpdater {
   }
 
   /** Returns the change that this node should make, or undefined. The node with rank 0 is the first. */
-  judge({ flag, environment, id }: Compared, nowMs: number, rank: number): FlagChange | undefined {
-    const rollout = rolloutIn(flag, environment)
+  judge({ flag, environment, id }: ComparedRollout, nowMs: number, rank: number): FlagChange | undefined {
+    const rollout = findDefaultRollout(flag, environment)
     if (!rollout?.bandit) return undefined
     const endMs = lastEndMs(rollout.bandit, nowMs)
     // A change of this environment's settings applies until the next slice ends.
     const lastWrites = this.#ruleset.lastWrites(flag.namespace, flag.key, environment)
-    if (!lastWrites || endMs <= Math.max(wallMsOf(lastWrites.switch), wallMsOf(lastWrites.targeting))) return undefined
+    if (!lastWrites || endMs <= Math.max(stampToWallMs(lastWrites.switch), stampToWallMs(lastWrites.targeting)))
+      return undefined
     const isDecided = (parseInstant(rollout.bandit.decidedAt ?? '') ?? 0) >= endMs || this.#settled.get(id) === endMs
     if (isDecided || nowMs < endMs + graceMs + staggerMs(rank, staggerStepMs)) return undefined
     this.#settled.set(id, endMs)
     const arms = this.#outcomes.bandit(flag, environment, nowMs)
-    const weights = weightsFor(rollout.bandit, rollout.weights, arms)
+    const weights = computeWeights(rollout.bandit, rollout.weights, arms)
     if (!weights || weights.every(({ weight }, index) => weight === rollout.weights[index]?.weight)) return undefined
     const bandit = { ...rollout.bandit, decidedAt: formatInstant(endMs) }
     const settings = { fallthrough: { rollout: { ...rollout, weights, bandit } } }
-    const patch = patchIn(environment, settings)
+    const patch = toFlagPatch(environment, settings)
     return {
       namespace: flag.namespace,
       key: flag.key,
       version: flag.version,
       basis: { environment, rollout },
       patch,
-      reason: sentenceOf(rollout.bandit, arms),
+      reason: describeUpdate(rollout.bandit, arms),
     }
   }
 }
@@ -73,7 +74,7 @@ function lastEndMs({ every = '1h' }: Bandit, nowMs: number): number {
  * Returns the new weights in the order of the rollout, so that the first ranges keep their subjects. Undefined before
  * the first subject.
  */
-function weightsFor(
+function computeWeights(
   { floor = 0.05, better = 'up' }: Bandit,
   held: readonly Weight[],
   arms: ReadonlyMap<string, Outcomes>,
@@ -87,7 +88,7 @@ function weightsFor(
   }))
 }
 
-function sentenceOf({ event }: Bandit, arms: ReadonlyMap<string, Outcomes>): string {
+function describeUpdate({ event }: Bandit, arms: ReadonlyMap<string, Outcomes>): string {
   const seen = [...arms].map(([variation, { n, x }]) => `${x} of ${n} with "${variation}"`)
   return `The bandit changed the weights by the rate of "${event}": ${seen.join(', ')}.`
 }

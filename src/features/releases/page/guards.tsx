@@ -1,8 +1,8 @@
 import { useState } from 'preact/hooks'
 import { describeGuard } from '../../../authoring/description/guard-text.ts'
-import { capitalized } from '../../../authoring/description/words.ts'
+import { capitalize } from '../../../authoring/description/words.ts'
 import { listMetricGuards } from '../../../authoring/releases/metric-guards.ts'
-import { pathOf } from '../../../dashboard/api/client.ts'
+import { buildApiPath } from '../../../dashboard/api/client.ts'
 import type { Flag, Guard, Rollout } from '../../../dashboard/api/types.ts'
 import { Button, RemoveButton } from '../../../dashboard/components/button.tsx'
 import { SelectField } from '../../../dashboard/components/fields.tsx'
@@ -12,12 +12,12 @@ import { ReasonDialog } from '../../../dashboard/components/reason-dialog.tsx'
 import { NotLoaded } from '../../../dashboard/components/states.tsx'
 import type { FlagProps } from '../../../dashboard/page-feature.ts'
 import { protections } from '../../../dashboard/state/approvals.ts'
-import { environment, may, namespace } from '../../../dashboard/state/scope.ts'
+import { environment, hasPermission, namespace } from '../../../dashboard/state/scope.ts'
 import { showProblem } from '../../../dashboard/state/toast.ts'
 import { showWritten } from '../../../dashboard/state/undo.ts'
 import { useResponse } from '../../../dashboard/state/use-response.ts'
 import { patchFlag } from '../../../dashboard/state/writes.ts'
-import { rolloutIn, servedIn } from '../../../evaluation/model/served.ts'
+import { findDefaultRollout, resolveDefaultResult } from '../../../evaluation/model/served.ts'
 import { experimentTexts } from '../../experiments/page/texts.ts'
 import type { GuardFinding } from '../model/guard-findings.ts'
 import { describeRates } from '../model/guard-findings.ts'
@@ -26,13 +26,13 @@ import type { GuardsResponse } from '../schemas.ts'
 import { GuardFields, usualGuard } from './guard-fields.tsx'
 import { MetricCharts } from './metric-chart.tsx'
 import { guardTexts as t } from './texts.ts'
-import { badgeOf } from './use-guards.ts'
+import { createGuardBadge } from './use-guards.ts'
 
 /** Opens the dialog for a new guard. Shown if the flag has a percentage in the selected environment. */
 export function AddGuard({ flag }: FlagProps) {
   const [isAdding, setAdding] = useState(false)
-  const rollout = rolloutIn(flag, environment.value)
-  if (!rollout || !may('write')) return null
+  const rollout = findDefaultRollout(flag, environment.value)
+  if (!rollout || !hasPermission('write')) return null
   return (
     <>
       <Button look="ghost" icon="plus" onClick={() => setAdding(true)}>
@@ -61,7 +61,7 @@ function GuardDialog({ flag, rollout, onClose }: GuardDialogProps) {
       environment={name}
       text={t.text}
       action={t.add}
-      isProposed={protections.value.has(name) && servedIn(flag, name, now.value).enabled}
+      isProposed={protections.value.has(name) && resolveDefaultResult(flag, name, now.value).enabled}
       onClose={onClose}
       onGo={(reason) => void save(flag, rollout, guards, reason)}
     >
@@ -78,7 +78,7 @@ function GuardDialog({ flag, rollout, onClose }: GuardDialogProps) {
 
 /** Shows the guards if there are any, where another button adds them. */
 export function ExistingGuards({ flag }: FlagProps) {
-  return rolloutIn(flag, environment.value)?.guards?.length ? <Guards flag={flag} /> : null
+  return findDefaultRollout(flag, environment.value)?.guards?.length ? <Guards flag={flag} /> : null
 }
 
 export function ExperimentGuards({ flag }: FlagProps) {
@@ -88,9 +88,9 @@ export function ExperimentGuards({ flag }: FlagProps) {
 /** Shows the guards of the rollout, and what they have seen. Users can remove them, and with `canAdd` add one. */
 function Guards({ flag, canAdd }: FlagProps & { readonly canAdd?: boolean }) {
   const name = environment.value
-  const rollout = rolloutIn(flag, name)
+  const rollout = findDefaultRollout(flag, name)
   const { body, problem } = useResponse<GuardsResponse>(
-    `${pathOf('flags', flag.key)}/guards`,
+    `${buildApiPath('flags', flag.key)}/guards`,
     { namespace: namespace.value, environment: name },
     // Only existing guards gather evidence.
     `${flag.version} ${rollout?.guards && now.value}`,
@@ -98,10 +98,10 @@ function Guards({ flag, canAdd }: FlagProps & { readonly canAdd?: boolean }) {
   const guards = rollout?.guards ?? []
   // The targeting tab already charts them with the release.
   const showsMetrics = canAdd && listMetricGuards(rollout).length > 0
-  if (!rollout || (guards.length === 0 && !showsMetrics && !may('write')))
+  if (!rollout || (guards.length === 0 && !showsMetrics && !hasPermission('write')))
     return <NotLoaded what="guards" problem={problem} />
-  const isOn = servedIn(flag, name, now.value).enabled
-  const findingsOf = ({ event, against }: Guard) =>
+  const isOn = resolveDefaultResult(flag, name, now.value).enabled
+  const listFindings = ({ event, against }: Guard) =>
     body?.guards.filter((one) => one.event === event && one.against === against) ?? []
   const remove = (guard: Guard) =>
     void save(
@@ -124,10 +124,10 @@ function Guards({ flag, canAdd }: FlagProps & { readonly canAdd?: boolean }) {
       <NotLoaded what="guards" problem={problem} />
       {guards.map((guard) => (
         <div class="stat guard">
-          <span>{capitalized(describeGuard(guard))}</span>
-          {may('write') && <RemoveButton label={t.remove(guard.event)} onClick={() => remove(guard)} />}
+          <span>{capitalize(describeGuard(guard))}</span>
+          {hasPermission('write') && <RemoveButton label={t.remove(guard.event)} onClick={() => remove(guard)} />}
           {isOn ? (
-            findingsOf(guard).map((finding) => <Finding finding={finding} warnings={body?.warnings ?? []} />)
+            listFindings(guard).map((finding) => <Finding finding={finding} warnings={body?.warnings ?? []} />)
           ) : (
             <p class="quiet">{t.waits}</p>
           )}
@@ -146,7 +146,7 @@ function Guards({ flag, canAdd }: FlagProps & { readonly canAdd?: boolean }) {
 }
 
 function Finding({ finding, warnings }: { readonly finding: GuardFinding; readonly warnings: readonly string[] }) {
-  const { text, tone } = badgeOf(finding, warnings, finding.variation)
+  const { text, tone } = createGuardBadge(finding, warnings, finding.variation)
   return (
     <p class="guardcell">
       <span class={`badge ${tone}`}>{text}</span>{' '}

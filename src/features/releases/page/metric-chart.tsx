@@ -1,5 +1,5 @@
-import { capitalized } from '../../../authoring/description/words.ts'
-import { pathOf } from '../../../dashboard/api/client.ts'
+import { capitalize } from '../../../authoring/description/words.ts'
+import { buildApiPath } from '../../../dashboard/api/client.ts'
 import { now } from '../../../dashboard/components/format.ts'
 import { NotLoaded } from '../../../dashboard/components/states.tsx'
 import type { FlagProps } from '../../../dashboard/page-feature.ts'
@@ -15,7 +15,7 @@ import { metricTexts as t } from './texts.ts'
 export function MetricCharts({ flag }: FlagProps) {
   const query = { namespace: namespace.value, environment: environment.value, history: 'true' }
   const { body, problem } = useResponse<GuardsResponse>(
-    `${pathOf('flags', flag.key)}/guards`,
+    `${buildApiPath('flags', flag.key)}/guards`,
     query,
     `${flag.version} ${now.value}`,
   )
@@ -37,7 +37,7 @@ export function MetricChart({ status, title }: { readonly status: MetricStatus; 
     <>
       <b>{title}</b>
       <span data-group="served">
-        {value === undefined ? capitalized(describeMetric(status)) : t.now(formatMetric(value))}
+        {value === undefined ? capitalize(describeMetric(status)) : t.now(formatMetric(value))}
       </span>
       <span data-group="limit">{t.limit(op, limit)}</span>
     </>

@@ -1,18 +1,18 @@
-import { findRelease, percentageOf } from '../../../authoring/releases/plan.ts'
+import { findRelease, sumPercentage } from '../../../authoring/releases/plan.ts'
 import { releaseState } from '../../../authoring/releases/states.ts'
-import { pathOf } from '../../../dashboard/api/client.ts'
+import { buildApiPath } from '../../../dashboard/api/client.ts'
 import { Button } from '../../../dashboard/components/button.tsx'
-import { exactTime, now, percent } from '../../../dashboard/components/format.ts'
+import { formatExactTime, now, percent } from '../../../dashboard/components/format.ts'
 import { NotLoaded } from '../../../dashboard/components/states.tsx'
 import { switchingOff } from '../../../dashboard/flags/switch.tsx'
 import type { FlagProps } from '../../../dashboard/page-feature.ts'
 import { Steps } from '../../../dashboard/screens/rollouts/running.tsx'
-import { environment, may, namespace } from '../../../dashboard/state/scope.ts'
+import { environment, hasPermission, namespace } from '../../../dashboard/state/scope.ts'
 import { useResponse } from '../../../dashboard/state/use-response.ts'
 import { texts } from '../../../dashboard/texts.ts'
 import type { Release, Rollout, Weight } from '../../../evaluation/model/model.ts'
-import { pendingSteps } from '../../../evaluation/model/pending-steps.ts'
-import { rolloutIn, runningIn, weightsOf } from '../../../evaluation/model/served.ts'
+import { listPendingSteps } from '../../../evaluation/model/pending-steps.ts'
+import { findDefaultRollout, listRunningRollouts, resolveWeights } from '../../../evaluation/model/served.ts'
 import { toBasisPoints } from '../../../evaluation/model/values/percentage.ts'
 import type { GuardFinding } from '../model/guard-findings.ts'
 import type { MetricStatus } from '../model/metric-reading.ts'
@@ -27,7 +27,7 @@ const tones = { running: 'accent', waiting: 'warn', suspended: '', paused: 'warn
 
 /** Shows where a release stands, what it waits for and whether it is healthy, next to its controls. */
 export function ReleaseProgress({ flag }: FlagProps) {
-  const rollout = rolloutIn(flag, environment.value)
+  const rollout = findDefaultRollout(flag, environment.value)
   const release = findRelease(rollout)
   return rollout && release ? (
     <Progress key={environment.value} flag={flag} rollout={rollout} release={release} />
@@ -43,7 +43,7 @@ function Progress({ flag, rollout, release }: FlagProps & ReleaseProps) {
   const name = environment.value
   const scope = { namespace: namespace.value, environment: name }
   const { body, problem } = useResponse<GuardsResponse>(
-    `${pathOf('flags', flag.key)}/guards`,
+    `${buildApiPath('flags', flag.key)}/guards`,
     scope,
     `${flag.version} ${now.value}`,
   )
@@ -52,8 +52,8 @@ function Progress({ flag, rollout, release }: FlagProps & ReleaseProps) {
   const state = releaseState(flag, name, now.value) ?? 'finished'
   const isOverdue = waiting !== undefined && waiting.lacks.length > 0 && Date.parse(waiting.until) <= now.value
   const shown = isOverdue ? 'waiting' : state
-  const [running] = runningIn([flag], name, now.value)
-  const shareOf = (weights: readonly Weight[]) => percent(toBasisPoints(percentageOf(weights, release.variation)))
+  const [running] = listRunningRollouts([flag], name, now.value)
+  const formatShare = (weights: readonly Weight[]) => percent(toBasisPoints(sumPercentage(weights, release.variation)))
   const silent =
     release.minEvents && waiting ? guards.find(({ served, control }) => served.x + control.x === 0) : undefined
   return (
@@ -66,7 +66,7 @@ function Progress({ flag, rollout, release }: FlagProps & ReleaseProps) {
         <span class="share">
           {running && <Steps running={running} />}
           {(state === 'paused' || state === 'stopped') && <Resume flag={flag} environment={name} />}
-          {running && may('write') && (
+          {running && hasPermission('write') && (
             <Button look="danger" onClick={() => (switchingOff.value = { flag, environment: name })}>
               {t.killSwitch}
             </Button>
@@ -75,11 +75,13 @@ function Progress({ flag, rollout, release }: FlagProps & ReleaseProps) {
       </div>
       <Timeline rollout={rollout} release={release} tone={tones[shown]} />
       <p>
-        {t.summaries[waiting ? 'running' : state](shareOf(weightsOf({ rollout }, now.value)))}{' '}
-        {running?.next?.at && !waiting && t.scheduled(shareOf(running.next.weights), exactTime(running.next.at))}
+        {t.summaries[waiting ? 'running' : state](formatShare(resolveWeights({ rollout }, now.value)))}{' '}
+        {running?.next?.at &&
+          !waiting &&
+          t.scheduled(formatShare(running.next.weights), formatExactTime(running.next.at))}
         {running?.next &&
           waiting &&
-          texts.rollouts.waiting(shareOf(running.next.weights), waitingText(waiting, now.value, exactTime))}
+          texts.rollouts.waiting(formatShare(running.next.weights), waitingText(waiting, now.value, formatExactTime))}
       </p>
       {silent && <p class="note">{releaseTexts.testEvent(silent.event)}</p>}
       <NotLoaded what="guards" problem={problem} />
@@ -113,10 +115,10 @@ function judgeHealth({ findings, metrics }: HealthProps): keyof typeof t.health 
 }
 
 function Timeline({ rollout, release: { variation, percentages }, tone }: ReleaseProps & { readonly tone: string }) {
-  const current = percentageOf(weightsOf({ rollout }, now.value), variation)
-  const pending = pendingSteps(rollout, now.value).map(({ at, weights }) => ({
-    percentage: percentageOf(weights, variation),
-    note: at && exactTime(at),
+  const current = sumPercentage(resolveWeights({ rollout }, now.value), variation)
+  const pending = listPendingSteps(rollout, now.value).map(({ at, weights }) => ({
+    percentage: sumPercentage(weights, variation),
+    note: at && formatExactTime(at),
   }))
   const planned = percentages
     .filter((percentage) => percentage > current)

@@ -1,13 +1,13 @@
 import { useMemo, useState } from 'preact/hooks'
+import { formatInterval } from '../../../authoring/description/describe-wait.ts'
 import { formatMetricGuard } from '../../../authoring/description/guard-text.ts'
-import { intervalText } from '../../../authoring/description/wait-text.ts'
-import { environmentsAffected } from '../../../authoring/edits/affected.ts'
+import { findAffectedEnvironments } from '../../../authoring/edits/affected.ts'
 import { releaseState } from '../../../authoring/releases/states.ts'
 import { clusterNow } from '../../../base/cluster-clock.ts'
 import type { Flag } from '../../../dashboard/api/types.ts'
 import { Button } from '../../../dashboard/components/button.tsx'
 import { SelectField, TextField } from '../../../dashboard/components/fields.tsx'
-import { exactTime, now } from '../../../dashboard/components/format.ts'
+import { formatExactTime, now } from '../../../dashboard/components/format.ts'
 import { ReasonDialog } from '../../../dashboard/components/reason-dialog.tsx'
 import { NotLoaded } from '../../../dashboard/components/states.tsx'
 import { PatchPreview } from '../../../dashboard/flags/impact.tsx'
@@ -17,14 +17,14 @@ import { inheritedText } from '../../../dashboard/flags/turn-on-dialog.tsx'
 import { Unsaved } from '../../../dashboard/flags/unsaved.tsx'
 import type { FlagProps } from '../../../dashboard/page-feature.ts'
 import { needsApproval } from '../../../dashboard/state/approvals.ts'
-import { environments, isProduction, may, environment as selected } from '../../../dashboard/state/scope.ts'
+import { environments, hasPermission, isProduction, environment as selected } from '../../../dashboard/state/scope.ts'
 import { showProblem } from '../../../dashboard/state/toast.ts'
 import { showWritten } from '../../../dashboard/state/undo.ts'
 import { unlessForbidden, useAudit } from '../../../dashboard/state/use-response.ts'
 import { patchFlag } from '../../../dashboard/state/writes.ts'
 import { texts } from '../../../dashboard/texts.ts'
-import { rolloutIn } from '../../../evaluation/model/served.ts'
-import { mainVariation, parsePercentage } from '../../../evaluation/model/values/percentage.ts'
+import { findDefaultRollout } from '../../../evaluation/model/served.ts'
+import { findMainVariation, parsePercentage } from '../../../evaluation/model/values/percentage.ts'
 import {
   currentPercentage,
   defaultPace,
@@ -35,7 +35,7 @@ import {
   type ReleasePlan,
   type ReleaseRequest,
 } from '../model/plan-release.ts'
-import { formerPace, paceEntries } from '../model/release-pace.ts'
+import { findPreviousPace, paceEntries } from '../model/release-pace.ts'
 import { planLines } from '../model/release-text.ts'
 import { GuardFields, usualGuard } from './guard-fields.tsx'
 import { MetricFields, useMetricPreviews } from './metric-fields.tsx'
@@ -49,7 +49,7 @@ const userCounts = [0, 10, 30, usualMinUsers, 300, 1_000, 10_000]
 
 /** Starts a release in the selected environment. Shown while none is running, and some users lack the feature. */
 export function Release({ flag }: FlagProps) {
-  const main = mainVariation(flag)
+  const main = findMainVariation(flag)
   const isReleased = main !== undefined && currentPercentage(flag, selected.value, main, now.value) === 100
   return isReleased || releaseState(flag, selected.value, now.value) === 'running' ? null : (
     <ReleaseButton flag={flag} environment={selected.value} label={t.release} />
@@ -68,7 +68,7 @@ interface ReleaseProps {
 
 function ReleaseButton({ label, ...release }: ReleaseProps & { readonly label: string }) {
   const [isOpen, setOpen] = useState(false)
-  if (!may('write')) return null
+  if (!hasPermission('write')) return null
   return (
     <>
       <Button onClick={() => setOpen(true)}>{label}</Button>
@@ -81,13 +81,13 @@ function ReleaseButton({ label, ...release }: ReleaseProps & { readonly label: s
 function ReleaseDialog({ flag, environment, onClose }: ReleaseProps & { readonly onClose: () => void }) {
   const names = Object.keys(flag.variations)
   const [variation, setVariation] = useState(defaultVariation(flag, environment, clusterNow()) ?? '')
-  const formerBy = [rolloutIn(flag, environment)?.bucketBy ?? []].flat().join(', ')
+  const formerBy = [findDefaultRollout(flag, environment)?.bucketBy ?? []].flat().join(', ')
   const [by, setBy] = useState(formerBy)
   const split = by.trim() === formerBy ? {} : { bucketBy: by.trim() || 'targetingKey' }
   const [typedSteps, setSteps] = useState<string>()
   const [chosenEveryMs, setEveryMs] = useState<number>()
   const [chosenMinUsers, setMinUsers] = useState<number>()
-  const [chosenGuard, setGuard] = useState<GuardRequest | undefined>(rolloutIn(flag, environment)?.guards?.[0])
+  const [chosenGuard, setGuard] = useState<GuardRequest | undefined>(findDefaultRollout(flag, environment)?.guards?.[0])
   const [typedConditions, setConditions] = useState<readonly string[]>()
   const { entries, problem } = useAudit({ namespace: flag.namespace, key: flag.key, limit: paceEntries })
   const pace = defaultPace(
@@ -96,7 +96,7 @@ function ReleaseDialog({ flag, environment, onClose }: ReleaseProps & { readonly
     variation,
     currentPercentage(flag, environment, variation, now.value),
   )
-  const isResuming = rolloutIn(flag, environment) && formerPace(entries ?? [], environment, variation)
+  const isResuming = findDefaultRollout(flag, environment) && findPreviousPace(entries ?? [], environment, variation)
   const guard = chosenGuard ?? (isResuming ? { ...usualGuard, event: '' } : usualGuard)
   const steps = typedSteps ?? pace.steps.join(', ')
   const everyMs = chosenEveryMs ?? pace.everyMs
@@ -105,15 +105,15 @@ function ReleaseDialog({ flag, environment, onClose }: ReleaseProps & { readonly
   const { previews, stopIf, areMetricsReady } = useMetricPreviews(conditions)
   const intervalsMs = [...new Set([...usualIntervalsMs, everyMs])]
   // Only a flag with a percentage can have an earlier release, whose steps are about to replace the usual ones.
-  const isLoading = !entries && !problem && rolloutIn(flag, environment) !== undefined
+  const isLoading = !entries && !problem && findDefaultRollout(flag, environment) !== undefined
   const event = guard.event.trim()
   const guards = event === '' ? [] : [{ ...guard, event, against: undefined }]
   const minEvents = guards.length > 0 && minUsers > 0 ? (pace.minEvents ?? 1) : 0
   const planNow = () =>
-    planOf(flag, steps, { environment, variation, guards, everyMs, minUsers, minEvents, stopIf, split })
+    tryPlanRelease(flag, steps, { environment, variation, guards, everyMs, minUsers, minEvents, stopIf, split })
   const plan = planNow()
   const isValid = typeof plan !== 'string'
-  const affected = isValid ? environmentsAffected(flag, plan.flag, environments.value) : [environment]
+  const affected = isValid ? findAffectedEnvironments(flag, plan.flag, environments.value) : [environment]
   const production = affected.filter(isProduction)
   const isProposed = isValid && needsApproval(flag, plan.flag)
   // The plan's dates move with the clock, which is no reason for another preview.
@@ -148,7 +148,7 @@ function ReleaseDialog({ flag, environment, onClose }: ReleaseProps & { readonly
       onGo={(reason) => void start(reason)}
     >
       <Stops flag={flag} environment={environment} hasPlain />
-      {(mainVariation(flag) === undefined || names.length > 2) && (
+      {(findMainVariation(flag) === undefined || names.length > 2) && (
         <SelectField
           label={t.variation}
           value={variation}
@@ -161,7 +161,7 @@ function ReleaseDialog({ flag, environment, onClose }: ReleaseProps & { readonly
         <SelectField
           label={t.every}
           value={everyMs}
-          options={Object.fromEntries(intervalsMs.toSorted((a, b) => a - b).map((ms) => [ms, intervalText(ms)]))}
+          options={Object.fromEntries(intervalsMs.toSorted((a, b) => a - b).map((ms) => [ms, formatInterval(ms)]))}
           onChoose={(text) => setEveryMs(Number(text))}
         />
       </div>
@@ -178,7 +178,7 @@ function ReleaseDialog({ flag, environment, onClose }: ReleaseProps & { readonly
       <MetricFields conditions={conditions} previews={previews} onChange={setConditions} />
       {previewed && <PatchPreview patches={{ [flag.key]: previewed }} isBrief />}
       {isValid ? (
-        <PlanList label={t.plan} lines={planLines(plan.flag, environment, now.value, exactTime)} />
+        <PlanList label={t.plan} lines={planLines(plan.flag, environment, now.value, formatExactTime)} />
       ) : (
         <p class="err" role="alert">
           {plan}
@@ -195,7 +195,7 @@ function ReleaseDialog({ flag, environment, onClose }: ReleaseProps & { readonly
 }
 
 /** Returns the plan, or the reason why there is none. */
-function planOf(flag: Flag, typedSteps: string, request: Omit<ReleaseRequest, 'steps'>): ReleasePlan | string {
+function tryPlanRelease(flag: Flag, typedSteps: string, request: Omit<ReleaseRequest, 'steps'>): ReleasePlan | string {
   const steps = (typedSteps.match(/[^\s,;%]+/g) ?? []).map(parsePercentage)
   if (!steps.every((step) => step !== undefined)) return t.noSteps
   try {

@@ -1,7 +1,7 @@
 import { useState } from 'preact/hooks'
 import { type Role, roles } from '../../../base/roles.ts'
 import { parseList } from '../../../base/text/list-text.ts'
-import { ask } from '../../../dashboard/api/client.ts'
+import { callApi } from '../../../dashboard/api/client.ts'
 import { SelectField, TextField } from '../../../dashboard/components/fields.tsx'
 import { FormDialog } from '../../../dashboard/components/form-dialog.tsx'
 import { ItemTable } from '../../../dashboard/components/item-table.tsx'
@@ -9,8 +9,8 @@ import { ListScreen } from '../../../dashboard/components/list-screen.tsx'
 import { ReasonDialog } from '../../../dashboard/components/reason-dialog.tsx'
 import { ErrorMessage } from '../../../dashboard/components/states.tsx'
 import { Ago } from '../../../dashboard/components/time.tsx'
-import { roleText, scopeText } from '../../../dashboard/screens/keys/keys.tsx'
-import { show, showProblem } from '../../../dashboard/state/toast.ts'
+import { formatRole, formatScope } from '../../../dashboard/screens/keys/keys.tsx'
+import { showProblem, showToast } from '../../../dashboard/state/toast.ts'
 import { useResponse } from '../../../dashboard/state/use-response.ts'
 import { texts } from '../../../dashboard/texts.ts'
 import type { ListedGrant as Grant, PeopleList } from '../grant-schemas.ts'
@@ -35,7 +35,7 @@ function NewGrant({ onClose }: { readonly onClose: () => void }) {
       namespaces: names('namespaces'),
       environments: names('environments'),
     }
-    await ask('/grants', { method: 'POST', body, warnings: 'toast' })
+    await callApi('/grants', { method: 'POST', body, warnings: 'toast' })
     onClose()
   }
   return (
@@ -58,7 +58,7 @@ function NewGrant({ onClose }: { readonly onClose: () => void }) {
 const jobIssuer = 'https://token.actions.githubusercontent.com'
 
 /** Names the people or jobs with the access: `Group platform`. */
-function nameOf({ claim, value, issuer }: Pick<Grant, 'claim' | 'value' | 'issuer'>): string {
+function describeGrantee({ claim, value, issuer }: Pick<Grant, 'claim' | 'value' | 'issuer'>): string {
   if (issuer !== undefined) return `${t.kinds.job} ${claim}=${value}`
   if (claim === 'groups') return t.group(value)
   return claim === 'email' ? t.email(value) : `${claim}=${value}`
@@ -76,7 +76,7 @@ export function PeopleScreen() {
       Table={AccessAndPeople}
       New={NewGrant}
       removal={({ own, ...grant }) => ({
-        heading: t.removeHeading(nameOf(grant)),
+        heading: t.removeHeading(describeGrantee(grant)),
         text: own ? t.removeOwnText : t.removeText,
         action: own ? t.removeOwn : t.remove,
         done: t.removed,
@@ -99,14 +99,14 @@ function AccessAndPeople({ items, onRemove }: GrantTableProps) {
         columns={{
           [t.who]: (grant) => (
             <>
-              {nameOf(grant)} {grant.issuer && <span class="quiet">{grant.issuer}</span>}
+              {describeGrantee(grant)} {grant.issuer && <span class="quiet">{grant.issuer}</span>}
             </>
           ),
-          [texts.apiKeys.role]: roleText,
-          [texts.apiKeys.sees]: scopeText,
+          [texts.apiKeys.role]: formatRole,
+          [texts.apiKeys.sees]: formatScope,
           [texts.apiKeys.made]: ({ createdAt, createdBy }) => <Ago at={createdAt} by={createdBy} />,
         }}
-        action={{ label: t.remove, name: nameOf, onClick: onRemove }}
+        action={{ label: t.remove, name: describeGrantee, onClick: onRemove }}
       />
       <People grants={items} />
     </div>
@@ -121,16 +121,16 @@ function People({ grants }: { readonly grants: readonly Grant[] }) {
   const [ending, setEnding] = useState<Person>()
   async function end({ id, name }: Person, reason: string): Promise<void> {
     try {
-      await ask(`/sessions/${encodeURIComponent(id)}`, { method: 'DELETE', query: { reason }, warnings: 'toast' })
-      show({ text: t.ended(name) })
+      await callApi(`/sessions/${encodeURIComponent(id)}`, { method: 'DELETE', query: { reason }, warnings: 'toast' })
+      showToast({ text: t.ended(name) })
     } catch (error) {
       showProblem(error)
     }
     again()
   }
-  const sourceOf = ({ grant }: Person) => {
+  const describeSource = ({ grant }: Person) => {
     const source = grants.find(({ id }) => id === grant)
-    return source && t.through(nameOf(source))
+    return source && t.through(describeGrantee(source))
   }
   return (
     <>
@@ -143,7 +143,7 @@ function People({ grants }: { readonly grants: readonly Grant[] }) {
           columns={{
             [texts.apiKeys.name]: ({ name }) => <bdi>{name}</bdi>,
             [texts.apiKeys.role]: ({ role }) => role ?? t.noAccess,
-            [t.source]: sourceOf,
+            [t.source]: describeSource,
             [t.lastSeen]: ({ lastUsedAt }) => <Ago at={lastUsedAt} />,
           }}
           action={{ label: t.end, name: ({ name }) => name, onClick: setEnding }}
@@ -154,7 +154,7 @@ function People({ grants }: { readonly grants: readonly Grant[] }) {
           heading={t.endHeading(ending.name)}
           text={t.endText}
           action={t.end}
-          isGrave
+          isDestructive
           onClose={() => setEnding(undefined)}
           onGo={(reason) => void end(ending, reason)}
         />

@@ -4,10 +4,10 @@ import {
   isCovered,
   type Level,
   levels,
+  parseSliceKey,
   readCounts,
+  readSliceEndMs,
   type SliceName,
-  sliceOf,
-  untilOf,
 } from '../../../counters/evaluations/slice.ts'
 import type { RegisterRecord } from '../../../crdt/register.ts'
 import type { Collection } from '../../../replica/ports.ts'
@@ -27,7 +27,7 @@ export interface CountsQuery {
   readonly minutesFromMs: number
   readonly nowMs: number
   /** Returns the receiver for the counts of a cell, or undefined to skip them. Called once per run. */
-  readonly takerOf: (cell: Cell) => TakeCount | undefined
+  readonly selectCell: (cell: Cell) => TakeCount | undefined
 }
 
 /** The registers of one run. */
@@ -40,13 +40,13 @@ interface Run {
  * Reads all counts of the requested cells once: a longer slice replaces those that it contains. Nodes with the same
  * registers return the same counts. Yields after each slice, so that the caller can yield to the event loop.
  */
-export function* countsOf(collection: Pick<Collection, 'records'>, query: CountsQuery): Generator<undefined> {
+export function* scanCounts(collection: Pick<Collection, 'records'>, query: CountsQuery): Generator<undefined> {
   const isInUse = usedSlices(query)
-  for (const { pages, slices } of runsOf(collection.records()).values()) {
+  for (const { pages, slices } of groupByRun(collection.records()).values()) {
     const takers = new Map<number, TakeCount>()
     for (const { key, value } of pages) {
       for (const [number, cell] of readPage(parseCounterKey(key).name, value)) {
-        const taker = query.takerOf(cell)
+        const taker = query.selectCell(cell)
         if (taker !== undefined) takers.set(number, taker)
       }
       yield
@@ -60,18 +60,18 @@ export function* countsOf(collection: Pick<Collection, 'records'>, query: Counts
       const { level, fromMs } = name
       if (fromMs + level.ms <= query.fromMs || fromMs >= query.toMs) continue
       if (!isInUse(level, fromMs) || isCovered(name, get, isInUse)) continue
-      const toMs = untilOf(value, fromMs)
+      const toMs = readSliceEndMs(value, fromMs)
       readCounts(value, wanted, (at, count) => inOrder[at]?.(count, fromMs, toMs))
       yield
     }
   }
 }
 
-function runsOf(records: Iterable<RegisterRecord>): Map<RunId, Run> {
+function groupByRun(records: Iterable<RegisterRecord>): Map<RunId, Run> {
   const runs = new Map<RunId, Run>()
   for (const record of records) {
     const { kind, run } = parseCounterKey(record.key)
-    const name = sliceOf(record.key)
+    const name = parseSliceKey(record.key)
     if ((name === undefined && kind !== cellsKind) || record.value === null) continue
     const held: Run = runs.get(run) ?? { pages: [], slices: new Map() }
     runs.set(run, held)

@@ -1,6 +1,6 @@
 import type { Audit, AuditEntry, Flag } from '../../../dashboard/api/types.ts'
-import { changeWords, differences } from '../../../dashboard/changes/lines.ts'
-import { clockTime, dayOf } from '../../../dashboard/components/format.ts'
+import { describeChange, listDifferences } from '../../../dashboard/changes/lines.ts'
+import { formatClockTime, formatDay } from '../../../dashboard/components/format.ts'
 import { NotLoaded } from '../../../dashboard/components/states.tsx'
 import { flagPath } from '../../../dashboard/screens/paths.ts'
 import { environment } from '../../../dashboard/state/scope.ts'
@@ -21,10 +21,10 @@ export function UsageChanges({ flag, bars }: { readonly flag: Flag; readonly bar
     flag.version,
   )
   if (problem) return <NotLoaded what="changes" problem={problem} />
-  const placeOf = ({ at }: AuditEntry) => (Date.parse(at) - startMs) / (endMs - startMs)
+  const computePosition = ({ at }: AuditEntry) => (Date.parse(at) - startMs) / (endMs - startMs)
   const markers = new Map<number, AuditEntry[]>()
   for (const entry of body?.entries.filter(isVisibleHere) ?? []) {
-    const slot = Math.floor(placeOf(entry) * markersMax)
+    const slot = Math.floor(computePosition(entry) * markersMax)
     markers.set(slot, [...(markers.get(slot) ?? []), entry])
   }
   return (
@@ -32,7 +32,7 @@ export function UsageChanges({ flag, bars }: { readonly flag: Flag; readonly bar
       {[...markers].map(([slot, entries]) => (
         <>
           {entries.map((entry) => (
-            <i style={{ left: `${placeOf(entry) * 100}%` }} />
+            <i style={{ left: `${computePosition(entry) * 100}%` }} />
           ))}
           <a
             href={`${flagPath(flag.key, 'history')}#${entries[0]?.version}`}
@@ -50,11 +50,11 @@ export function UsageChanges({ flag, bars }: { readonly flag: Flag; readonly bar
 
 function isVisibleHere({ kind, before, after }: AuditEntry): boolean {
   if (kind !== 'flag') return false
-  return differences(before, after).some((one) => (one.environment ?? environment.value) === environment.value)
+  return listDifferences(before, after).some((one) => (one.environment ?? environment.value) === environment.value)
 }
 
 /** `12 Dec 14:02, jonas: Everyone else gets on instead of off` */
 function describe(entry: AuditEntry): string {
   const time = new Date(entry.at)
-  return `${dayOf(time)} ${clockTime(time)}, ${entry.actor.name}: ${changeWords(entry)}`
+  return `${formatDay(time)} ${formatClockTime(time)}, ${entry.actor.name}: ${describeChange(entry)}`
 }

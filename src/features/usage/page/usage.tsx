@@ -1,19 +1,19 @@
 import { useState } from 'preact/hooks'
-import { pathOf } from '../../../dashboard/api/client.ts'
+import { buildApiPath } from '../../../dashboard/api/client.ts'
 import type { Flag } from '../../../dashboard/api/types.ts'
-import { count, now } from '../../../dashboard/components/format.ts'
+import { formatCount, now } from '../../../dashboard/components/format.ts'
 import { Card } from '../../../dashboard/components/layout.tsx'
 import { Segmented } from '../../../dashboard/components/segmented.tsx'
 import { Empty, ErrorMessage } from '../../../dashboard/components/states.tsx'
-import { lookOf } from '../../../dashboard/flags/look.ts'
 import { Variation } from '../../../dashboard/flags/variation.tsx'
+import { pickVariationStyle } from '../../../dashboard/flags/variation-style.ts'
 import { flagPath } from '../../../dashboard/screens/paths.ts'
 import { environment, namespace } from '../../../dashboard/state/scope.ts'
 import { useResponse } from '../../../dashboard/state/use-response.ts'
 import { texts } from '../../../dashboard/texts.ts'
 import { LastEvaluation } from './last-evaluation.tsx'
 import { usageTexts as t } from './texts.ts'
-import { type Bar, barsOf, boundariesOf, type Counted } from './usage-bars.ts'
+import { type Bar, buildBars, type Counted, computeBoundaries } from './usage-bars.ts'
 import { UsageChart } from './usage-chart.tsx'
 
 const spans: readonly number[] = [24, 7 * 24, 30 * 24]
@@ -30,13 +30,13 @@ interface FlagUsage {
 export function Usage({ flag }: { readonly flag: Flag }) {
   const [hours, setHours] = useState(spans[0] as number)
   const minute = Math.floor(now.value / minuteMs)
-  const boundaries = boundariesOf(hours, minute * minuteMs)
+  const boundaries = computeBoundaries(hours, minute * minuteMs)
   const scope = { namespace: namespace.value, environment: environment.value }
   const query = { ...scope, from: new Date((boundaries[0] as number) + 1).toISOString(), by: 'hourAndVariation' }
-  const { body, problem } = useResponse<FlagUsage>(`${pathOf('flags', flag.key)}/usage`, query, minute)
+  const { body, problem } = useResponse<FlagUsage>(`${buildApiPath('flags', flag.key)}/usage`, query, minute)
   if (problem) return <ErrorMessage problem={problem} />
   if (!body) return <div class="card waiting" aria-busy="true" />
-  const bars = barsOf(body.counts, boundaries)
+  const bars = buildBars(body.counts, boundaries)
   const total = bars.reduce((sum, bar) => sum + bar.total, 0)
   return (
     <div class="stack">
@@ -50,7 +50,13 @@ export function Usage({ flag }: { readonly flag: Flag }) {
               </span>
             )}
             <span class="grow" />
-            <Segmented label={texts.filters.period} options={spans} value={hours} nameOf={t.span} onChoose={setHours} />
+            <Segmented
+              label={texts.filters.period}
+              options={spans}
+              value={hours}
+              getLabel={t.span}
+              onChoose={setHours}
+            />
           </>
         }
       >
@@ -94,11 +100,11 @@ function Variations({ flag, bars, total, clients }: VariationsProps) {
                   width={`${(part / total) * 100}%`}
                   height="10"
                   rx="2"
-                  fill={`url(#p${lookOf(flag, name) || 2})`}
+                  fill={`url(#p${pickVariationStyle(flag, name) || 2})`}
                 />
               </svg>
               <span class="num">
-                {Math.round((part / total) * 1_000) / 10}% · {count(part)}
+                {Math.round((part / total) * 1_000) / 10}% · {formatCount(part)}
               </span>
             </li>
           ))}

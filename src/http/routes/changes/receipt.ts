@@ -7,7 +7,7 @@ import type { Permissions } from '../../../catalog/audit-log/permissions.ts'
 import type { Catalog } from '../../../catalog/ports.ts'
 import { returnStepMs } from '../../../counters/client-census.ts'
 import { isOnAt } from '../../../evaluation/compile/time/schedule.ts'
-import { defaultEnvironment, settingsIn } from '../../../evaluation/model/effective-settings.ts'
+import { defaultEnvironment, getEffectiveSettings } from '../../../evaluation/model/effective-settings.ts'
 import type { FlagDefinition } from '../../../evaluation/model/model.ts'
 import { isOlder } from '../../../evaluation/model/version-order.ts'
 import type { ReceiptQuestion } from '../../../receipts/receipt.ts'
@@ -17,7 +17,7 @@ import { reading } from '../../access/access.ts'
 import { addWarning } from '../../add-warning.ts'
 import { earlierMembersWarning } from '../../earlier-members.ts'
 import { missing } from '../../openapi/operation.ts'
-import { otherNodes } from '../../other-nodes.ts'
+import { listOtherNodes } from '../../other-nodes.ts'
 import type { MeshMember } from '../../ports.ts'
 import { environment, keyParams, namespace } from '../../schemas.ts'
 import type { RouteServices } from '../../services.ts'
@@ -61,7 +61,7 @@ export function receiptRoute(
     const left = node
       .members()
       .filter(({ state, stateMs }) => state === 'left' && (stateMs ?? lastCensusMs) < lastCensusMs)
-    const uncounted = left.filter(({ id }) => !memberIds.includes(id) && census?.hasLastOf(id) === false)
+    const uncounted = left.filter(({ id }) => !memberIds.includes(id) && census?.hasFinalCensus(id) === false)
     return uncounted.map((member) => [member, undefined])
   }
 
@@ -94,7 +94,7 @@ export function receiptRoute(
         asked ?? catalog.flags.get(namespace, key)?.version ?? catalog.flags.history(namespace, key, 1)[0]?.version
       if (version === undefined) throw flagNotFound(key)
       const question = { key, namespace, version, ...selectEnvironment(environment, permissions.environments) }
-      const others = otherNodes(node)
+      const others = listOtherNodes(node)
       const memberIds = [node.id, ...others.map(({ id }) => id)]
       const uncounted = findUncounted(memberIds)
       // First, so that the counts of the nodes include every client that has returned.
@@ -110,9 +110,9 @@ export function receiptRoute(
         key,
         namespace,
         version,
-        ...summaryOf(all, [...stopped, ...findReplaced(all, memberIds)], permissions),
+        ...summarizeReceipts(all, [...stopped, ...findReplaced(all, memberIds)], permissions),
         ...(sinceRestoreMs < returnStepMs && { reconnectingForMs: Math.ceil(returnStepMs - sinceRestoreMs) }),
-        switch: switchOf(catalog, question, all, permissions.authors),
+        switch: describeSwitch(catalog, question, all, permissions.authors),
       }
     },
   })
@@ -140,7 +140,7 @@ function selectEnvironment(
 }
 
 /** Returns the switch at the nodes that have the version, and what has changed it or will change it. */
-function switchOf(
+function describeSwitch(
   { flags, log }: Catalog,
   { key, namespace, version, environment = defaultEnvironment }: ReceiptQuestion,
   all: readonly Asked[],
@@ -149,10 +149,11 @@ function switchOf(
   const reached = all.flatMap(([, response]) => (response?.hasVersion ? response : []))
   const nodesWith = (state: boolean) => reached.filter(({ enabled }) => enabled === state).length
   const clientsOn = reached.reduce((sum, { confirmedOn = Number.NaN }) => sum + confirmedOn, 0)
-  const isOn = (flag: unknown, atMs: number) => !!flag && isOnAt(settingsIn(flag as FlagDefinition, environment), atMs)
+  const isOn = (flag: unknown, atMs: number) =>
+    !!flag && isOnAt(getEffectiveSettings(flag as FlagDefinition, environment), atMs)
   const flag = flags.get(namespace, key)
   const nowMs = nodeTime.wallMs()
-  const steps = flag ? settingsIn(flag, environment).switchSchedule : []
+  const steps = flag ? getEffectiveSettings(flag, environment).switchSchedule : []
   const later = flags.history(namespace, key, laterWritesMax).find((entry) => {
     if (!isOlder(version, entry.version)) return false
     const { before, after } = runAtOnce(log.readDefinitions(entry))
@@ -172,7 +173,7 @@ function switchOf(
   }
 }
 
-function summaryOf(
+function summarizeReceipts(
   all: readonly Asked[],
   stopped: NonNullable<Receipt['waitingFor']['formerClients']>,
   permissions: Permissions,
@@ -218,7 +219,7 @@ function summaryOf(
     }),
     waitingFor: {
       nodes: all.flatMap(([{ name, url, state }, response]) =>
-        response?.hasVersion ? [] : [{ name, url, reason: response ? 'earlier version' : silenceOf(state) }],
+        response?.hasVersion ? [] : [{ name, url, reason: response ? 'earlier version' : explainSilence(state) }],
       ),
       clients: nameClients((one) => one.missing),
       ...(formerClients.length > 0 && { formerClients }),
@@ -226,6 +227,6 @@ function summaryOf(
   }
 }
 
-function silenceOf(state: MeshMember['state']): 'unreachable' | 'no answer' {
+function explainSilence(state: MeshMember['state']): 'unreachable' | 'no answer' {
   return state === 'dead' ? 'unreachable' : 'no answer'
 }

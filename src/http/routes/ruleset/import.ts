@@ -1,11 +1,11 @@
 import { z } from 'zod'
 import type { Warning } from '../../../authoring/warnings/warning.ts'
 import { type DocumentFormat, documentFormats } from '../../../base/document-formats.ts'
-import { FlagsError, rejectionOfDocument } from '../../../base/errors.ts'
+import { createDocumentError, FlagsError } from '../../../base/errors.ts'
 import { importBytesMax } from '../../../base/limits.ts'
 import { nodeTime } from '../../../base/node-time.ts'
 import { yieldEvery } from '../../../base/pauses/yield-every.ts'
-import { firstNames } from '../../../base/text/list-text.ts'
+import { abbreviateList } from '../../../base/text/list-text.ts'
 import type { Permissions } from '../../../catalog/audit-log/permissions.ts'
 import { prepareImport } from '../../../catalog/imports/prepare-import.ts'
 import { checkReadOnlyParts, omitReadOnlyParts } from '../../../catalog/imports/read-only-parts.ts'
@@ -22,7 +22,7 @@ import type { FileCoverage } from '../../../evaluation/model/flag-properties.ts'
 import { findLongNumber } from '../../../evaluation/model/values/whole-numbers.ts'
 import type { Ruleset } from '../../../evaluation/ruleset/ruleset.ts'
 import { keepStoredForms } from '../../../formats/ambiguous-numbers.ts'
-import { isCollection, wholeDocument, withoutEmpty } from '../../../formats/combine-documents.ts'
+import { isCollection, withoutEmpty, wrapInDocument } from '../../../formats/combine-documents.ts'
 import { detectFormat } from '../../../formats/detect-format.ts'
 import { lacksSegmentsError, lacksSegmentsWarning } from '../../../formats/export-marks.ts'
 import { writing } from '../../access/access.ts'
@@ -30,7 +30,7 @@ import { findReadPermissions } from '../../access/select-grants.ts'
 import * as examples from '../../openapi/examples.ts'
 import { ifMatch, invalid } from '../../openapi/operation.ts'
 import { editQuery, key, trueOrFalse } from '../../schemas.ts'
-import { acceptYaml, createYamlParser, yamlNotesOf } from '../../server/yaml-body.ts'
+import { acceptYaml, createYamlParser, getYamlNotes } from '../../server/yaml-body.ts'
 import type { RouteServices } from '../../services.ts'
 import type { App } from '../../types.ts'
 import { sendChanges } from '../../writes/writing.ts'
@@ -83,7 +83,7 @@ export function importRoute(app: App, { catalog, budgets, warningCollector }: Ro
         checkCombination(request.query)
         const body = isCollection(request.body) ? await parseYaml(jsonBytes(request.body)) : request.body
         const { mode, namespace, keepUnset, turnOn, skipInvalid, format = detectFormat(body) } = request.query
-        const { ambiguous, lacksSegments, ignored } = yamlNotesOf(body)
+        const { ambiguous, lacksSegments, ignored } = getYamlNotes(body)
         const warnings = keepStoredForms(body, ambiguous, (one) =>
           catalog.ruleset.flag(one.namespace ?? namespace, one.key),
         )
@@ -184,7 +184,7 @@ function namesNoEnvironment(coverage: FileCoverage | undefined): boolean {
 
 function warnOfMissingTarget(ruleset: Ruleset, coverage: FileCoverage | undefined): readonly Warning[] {
   if (!namesNoEnvironment(coverage) || !isInitialized(ruleset)) return []
-  const names = firstNames(declaredEnvironments(ruleset), 10)
+  const names = abbreviateList(declaredEnvironments(ruleset), 10)
   const message = `the file names no environment, so it has no effect in ${names}. Choose one with -e or ?environment=`
   return [{ code: 'STARTS_OFF', path: '', message }]
 }
@@ -192,7 +192,7 @@ function warnOfMissingTarget(ruleset: Ruleset, coverage: FileCoverage | undefine
 /** Returns a resource as text for the YAML parser, which also reads the documents in it. */
 function jsonBytes(resource: unknown): Buffer {
   const issue = findLongNumber(resource)
-  if (issue) throw rejectionOfDocument([issue])
+  if (issue) throw createDocumentError([issue])
   return Buffer.from(JSON.stringify(resource))
 }
 
@@ -215,9 +215,9 @@ async function readDocument(
     readonly coverage?: FileCoverage
   }
 > {
-  if (format === 'flags') return { document: await yieldEvery(withoutEmpty(wholeDocument(body))) }
+  if (format === 'flags') return { document: await yieldEvery(withoutEmpty(wrapInDocument(body))) }
   // Loaded on demand, because few nodes need it and it takes 2 MB.
-  const { vendorSteps } = await import('../../../formats/vendor-import.ts')
+  const { importVendorDocument } = await import('../../../formats/vendor-import.ts')
   const { importers } = await import('../../../features/importers.ts')
-  return yieldEvery(vendorSteps(importers, format, body, namespace, { skipInvalid }))
+  return yieldEvery(importVendorDocument(importers, format, body, namespace, { skipInvalid }))
 }

@@ -2,7 +2,7 @@ import { z } from 'zod'
 import { FlagsError } from '../../../base/errors.ts'
 import { allNamespaces } from '../../../base/register-keys.ts'
 import { declaredEnvironments } from '../../../catalog/writes/declared-environments.ts'
-import { isOnIn } from '../../../catalog/writes/protected-effects.ts'
+import { canBeEnabled } from '../../../catalog/writes/protected-effects.ts'
 import { defaultEnvironment } from '../../../evaluation/model/effective-settings.ts'
 import { keySchema } from '../../../evaluation/model/schema.ts'
 import { initReport } from '../../../schemas/environments.ts'
@@ -24,9 +24,9 @@ const body = z.strictObject({ environments: z.array(name).min(1).max(declaredMax
 export function initRoute(app: App, { catalog, node }: Pick<RouteServices, 'catalog' | 'node'>): void {
   const { environments, ruleset } = catalog
 
-  function planOf(name: string) {
+  function planEnvironment(name: string) {
     const flags = environments.inheritingFlags({ namespace: allNamespaces, name })
-    const on = flags.filter((flag) => isOnIn(flag, name)).length
+    const on = flags.filter((flag) => canBeEnabled(flag, name)).length
     return { name, created: !declaredEnvironments(ruleset).includes(name), flags: flags.length, on }
   }
 
@@ -50,7 +50,7 @@ export function initRoute(app: App, { catalog, node }: Pick<RouteServices, 'cata
       if (earlier !== undefined) throw new FlagsError('INVALID', `Nothing was changed, because ${earlier}.`)
       const names = [...new Set(request.body.environments)]
       return reply.runWrite(async (options) => {
-        const plan = names.map(planOf)
+        const plan = names.map(planEnvironment)
         if (!request.query.dryRun) await environments.declare(names, options)
         return { environments: plan, namespaces: ruleset.namespaces() }
       })

@@ -1,6 +1,6 @@
 import { useState } from 'preact/hooks'
-import { capitalized } from '../../../../authoring/description/words.ts'
-import { environmentsAffected } from '../../../../authoring/edits/affected.ts'
+import { capitalize } from '../../../../authoring/description/words.ts'
+import { findAffectedEnvironments } from '../../../../authoring/edits/affected.ts'
 import { serveOthersOff } from '../../../../authoring/edits/only-targeted.ts'
 import {
   cancelChange,
@@ -10,20 +10,20 @@ import {
 } from '../../../../authoring/edits/schedule-change.ts'
 import { clusterNow } from '../../../../base/cluster-clock.ts'
 import { isProduction } from '../../../../base/production.ts'
-import { settingsIn } from '../../../../evaluation/model/effective-settings.ts'
+import { getEffectiveSettings } from '../../../../evaluation/model/effective-settings.ts'
 import type { Flag, Weight } from '../../../../evaluation/model/model.ts'
 import { bucketsCount } from '../../../../evaluation/model/names.ts'
-import { offOf, rolloutIn, servedIn } from '../../../../evaluation/model/served.ts'
+import { findDefaultRollout, findOffVariation, resolveDefaultResult } from '../../../../evaluation/model/served.ts'
 import type { ListedStop } from '../../../../schemas/stops.ts'
 import { SelectField, TextField } from '../../../components/fields.tsx'
-import { exactTime } from '../../../components/format.ts'
+import { formatExactTime } from '../../../components/format.ts'
 import { PercentField } from '../../../components/percent-field.tsx'
 import { ReasonDialog } from '../../../components/reason-dialog.tsx'
 import { PatchPreview } from '../../../flags/impact.tsx'
 import { Stops } from '../../../flags/stops.tsx'
 import { inheritedText } from '../../../flags/turn-on-dialog.tsx'
 import { needsApproval } from '../../../state/approvals.ts'
-import { draft, listPatches, revise, saveDraft } from '../../../state/drafts.ts'
+import { draft, listPatches, saveDraft, updateDraft } from '../../../state/drafts.ts'
 import { environment, environments, flags } from '../../../state/scope.ts'
 import { showProblem } from '../../../state/toast.ts'
 import { showWritten } from '../../../state/undo.ts'
@@ -45,7 +45,7 @@ interface ScheduleDialogProps {
 export function ScheduleDialog({ flag, onClose }: ScheduleDialogProps) {
   const name = environment.value
   const names = Object.keys(flag.variations)
-  const off = serveOthersOff(flag, name)?.variation ?? offOf(flag)
+  const off = serveOthersOff(flag, name)?.variation ?? findOffVariation(flag)
   const main = names.find((one) => one !== off) ?? off
   const share = (chosen: string, weight: number) => splitWeights(names, off, { variation: chosen, weight })
   const [time, setTime] = useState(() => suggestTime(flag, name))
@@ -61,22 +61,23 @@ export function ScheduleDialog({ flag, onClose }: ScheduleDialogProps) {
   } as const
   const query = { namespace: flag.namespace, key: flag.key, environment: name, held: 'true' }
   const { body } = useResponse<{ readonly stops: readonly ListedStop[] }>('/stops', query, flag.version)
-  const isKilled = body?.stops.some(({ action }) => action === 'off') && !servedIn(flag, name, clusterNow()).enabled
+  const isKilled =
+    body?.stops.some(({ action }) => action === 'off') && !resolveDefaultResult(flag, name, clusterNow()).enabled
   const plan = isKilled ? t.killed : planChange(flag, name, Date.parse(time), choices[audience])
   const base = draft.value?.base ?? flag
   const isValid = typeof plan !== 'string'
-  const production = environmentsAffected(base, isValid ? plan : flag, environments.value).filter(isProduction)
+  const production = findAffectedEnvironments(base, isValid ? plan : flag, environments.value).filter(isProduction)
   const movedMs = isValid ? findRemovedTime(flag, plan, name) : undefined
   const { targeted: _, ...untargeted } = t.audiences
 
   async function save(mine: Flag, reason: string): Promise<void> {
     // If the write fails, the change stays in the save bar.
-    revise(mine)
+    updateDraft(mine)
     await saveDraft({ base, mine }, reason)
     // A node drops a turn-on that a kill switch forbids, and only warns about it.
     const stored = flags.peek().get(flag.key) ?? mine
-    if (audience !== 'off' && !servedIn(stored, name, Date.parse(time)).enabled) throw new Error(t.killed)
-    showWritten(t.done(flag.key, exactTime(time)))
+    if (audience !== 'off' && !resolveDefaultResult(stored, name, Date.parse(time)).enabled) throw new Error(t.killed)
+    showWritten(t.done(flag.key, formatExactTime(time)))
   }
   return (
     <ReasonDialog
@@ -102,7 +103,7 @@ export function ScheduleDialog({ flag, onClose }: ScheduleDialogProps) {
         <SelectField label={t.variation} value={variation} options={names} onChoose={setVariation} />
       )}
       {audience === 'percentage' && <SplitFields weights={split} onChange={setSplit} />}
-      {movedMs !== undefined && <p class="note">{t.postpones(exactTime(movedMs))}</p>}
+      {movedMs !== undefined && <p class="note">{t.postpones(formatExactTime(movedMs))}</p>}
       {isValid ? (
         <PatchPreview patches={listPatches({ base, mine: plan })} />
       ) : (
@@ -155,9 +156,9 @@ function sumWeights(weights: readonly Weight[]): number {
 function planChange(flag: Flag, name: string, atMs: number, weights: ScheduledChange['weights']): Flag | string {
   if (!(atMs > clusterNow())) return t.past
   if (weights !== 'off') {
-    if (rolloutIn(flag, name)?.waitingSteps || rolloutIn(flag, name)?.bandit) return t.automatic
-    if (servedIn(flag, name, atMs).weights.length === 0) return t.noDefault
-    if (sumWeights(weights) !== bucketsCount) return capitalized(taskTexts.faults.sum(sumWeights(weights) / 100))
+    if (findDefaultRollout(flag, name)?.waitingSteps || findDefaultRollout(flag, name)?.bandit) return t.automatic
+    if (resolveDefaultResult(flag, name, atMs).weights.length === 0) return t.noDefault
+    if (sumWeights(weights) !== bucketsCount) return capitalize(taskTexts.faults.sum(sumWeights(weights) / 100))
   }
   const change = { at: new Date(atMs).toISOString(), weights }
   const planned = scheduleChange(flag, name, change)
@@ -173,14 +174,16 @@ function findRemovedTime(before: Flag, after: Flag, name: string): number | unde
 }
 
 function isTargeted(flag: Flag, name: string): boolean {
-  const { rules = [], overrides = {} } = settingsIn(flag, name).targeting
+  const { rules = [], overrides = {} } = getEffectiveSettings(flag, name).targeting
   return rules.length + Object.keys(overrides).length > 0
 }
 
 /** A flag that is off launches to the audience that it has been given. One that is on can only get a wider one. */
 function suggestAudience(flag: Flag, name: string, off: string, atMs: number): Audience {
-  const leavesOthersOff = servedIn(flag, name, atMs).weights.every((one) => one.variation === off || one.weight === 0)
-  return isTargeted(flag, name) && leavesOthersOff && !servedIn(flag, name, clusterNow()).enabled
+  const leavesOthersOff = resolveDefaultResult(flag, name, atMs).weights.every(
+    (one) => one.variation === off || one.weight === 0,
+  )
+  return isTargeted(flag, name) && leavesOthersOff && !resolveDefaultResult(flag, name, clusterNow()).enabled
     ? 'targeted'
     : 'everyone'
 }

@@ -1,15 +1,15 @@
-import { weeklyHours } from '../../../../authoring/edits/weekly-hours.ts'
-import { settingsIn } from '../../../../evaluation/model/effective-settings.ts'
+import { findWeeklyHours } from '../../../../authoring/edits/weekly-hours.ts'
+import { getEffectiveSettings } from '../../../../evaluation/model/effective-settings.ts'
 import type { Flag } from '../../../api/types.ts'
 import { Button } from '../../../components/button.tsx'
 import { Panels } from '../../../frame/panels.tsx'
 import { setPart } from '../../../state/drafts.ts'
-import { environment, flags, may } from '../../../state/scope.ts'
+import { environment, flags, hasPermission } from '../../../state/scope.ts'
 import { taskTexts } from '../../../texts/tasks.ts'
 import { texts } from '../../../texts.ts'
 import { setHours } from '../schedule/weekly-hours.tsx'
 import { newWindow } from '../schedule/window-fields.tsx'
-import { firstPrerequisite } from './prerequisites.tsx'
+import { createInitialPrerequisite } from './prerequisites.tsx'
 
 interface MoreSettingsProps {
   readonly flag: Flag
@@ -22,8 +22,8 @@ interface MoreSettingsProps {
 
 /** Adds settings that the flag does not have in the selected environment. */
 export function MoreSettings({ flag, stored, onAdd, onPlan }: MoreSettingsProps) {
-  if (!may('write')) return null
-  const { targeting } = settingsIn(flag, environment.value)
+  if (!hasPermission('write')) return null
+  const { targeting } = getEffectiveSettings(flag, environment.value)
   const { rules = [], prerequisites = [], overrides = {}, offVariation } = targeting
   const add = (name: string, change: () => void) => () => {
     onAdd(name)
@@ -31,14 +31,14 @@ export function MoreSettings({ flag, stored, onAdd, onPlan }: MoreSettingsProps)
   }
   const offers = [
     offVariation !== undefined &&
-      !weeklyHours(rules) && {
+      !findWeeklyHours(rules) && {
         label: taskTexts.weeklyHours.add,
         run: add('hours', () => setHours(rules, newWindow())),
       },
     prerequisites.length === 0 &&
       flags.value.size > 1 && {
         label: taskTexts.prerequisites.add,
-        run: add('prerequisites', () => setPart('prerequisites', [firstPrerequisite(flag)])),
+        run: add('prerequisites', () => setPart('prerequisites', [createInitialPrerequisite(flag)])),
       },
     Object.keys(overrides).length === 0 && {
       label: texts.targeting.addException,
