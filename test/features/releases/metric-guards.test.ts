@@ -55,6 +55,7 @@ async function company({ hasPrometheus = true } = {}) {
     run,
     send,
     file,
+    flag,
     live: (line: string) => run(`${line} -e production`),
     guards: () => listMetricGuards(findDefaultRollout(flag(), 'production')),
     signIn: (name: string) => Object.assign(env, { FLAGS_API_KEY: sessionsOf(catalog)(name) }),
@@ -192,6 +193,24 @@ test('a file can raise the limit that stopped a release', heavy, async () => {
   await run(`apply --three-way --prefer file -f ${file}`)
   expect(await after(1)).toBe('Off')
   expect(await live('release pay --resume')).toContain('turn off if pay:errors > 0.05')
+})
+
+test.each([
+  ['undo', '--stop-if pay:errors>0.02'],
+  ['rollback', '--stop-if pay:errors>0.02'],
+  ['undo', '--guard error --min-users 5'],
+  ['rollback', '--guard error'],
+])('%s keeps the plan of a stopped release with %s', heavy, async (command, options) => {
+  const { prometheus, live, run, after, flag } = await company()
+  await live(`release pay --steps 25 50 100 --every 10m ${options}`)
+  const started = flag().version
+  prometheus.value = '1'
+  await (options.includes('--stop-if') ? after(1) : live('off pay --hold'))
+  const stopped = findDefaultRollout(flag(), 'production')
+  expect(stopped?.release?.percentages).toEqual([25, 50, 100])
+  expect(await run(command === 'undo' ? 'undo LAST' : `rollback pay ${started}`)).toContain('stays off')
+  expect(findDefaultRollout(flag(), 'production')).toEqual(stopped)
+  expect(await run('rollouts')).toContain('release pay --resume')
 })
 
 test('a node without the setting refuses to start such a release, and never advances one', heavy, async () => {

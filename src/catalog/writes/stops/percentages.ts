@@ -75,7 +75,7 @@ export function withFormerPercentages(
     if (!stored.rollout.weights.every(({ variation }) => Object.hasOwn(after.variations, variation))) return undefined
     const earlier = wayBack && serve && constant(serve, wayBack.thenMs)
     if (earlier && isReduction(advanceRollout(stored.rollout, wayBack.nowMs), earlier, next.offVariation))
-      return earlier === serve ? undefined : earlier
+      return earlier === serve ? undefined : withStoppedPlan(stored.rollout, earlier)
     hasKept = true
     return withNewGuards(stored, serve)
   }
@@ -93,6 +93,11 @@ export function withFormerPercentages(
     flag: hasOtherRules ? withEnvironmentSettings(result, environment, { rules }) : result,
     hasKept: hasKept || rules?.length !== next.rules?.length,
   }
+}
+
+/** Going back cannot restore a stopped release's steps, so `release --resume` still needs its plan. */
+function withStoppedPlan({ release }: Rollout, serve: Serve): Serve {
+  return release && 'rollout' in serve ? { rollout: { ...serve.rollout, release } } : serve
 }
 
 /** True if only the off variation gains users, now and later. */
