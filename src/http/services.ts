@@ -10,7 +10,7 @@ import type { KeyUses } from '../counters/key-uses.ts'
 import type { AnonymousRequests } from '../counters/metering/anonymous-requests.ts'
 import type { EvaluationMeter } from '../counters/metering/evaluation-meter.ts'
 import type { OutcomeObserver } from '../counters/outcome-observer.ts'
-import type { FlagDefinition } from '../evaluation/model/model.ts'
+import type { Flag, FlagDefinition } from '../evaluation/model/model.ts'
 import type { ConnectedClients } from '../receipts/connected-clients.ts'
 import type { ReceiptQuestion } from '../receipts/receipt.ts'
 import type { NodeReceipt } from '../schemas/receipt.ts'
@@ -76,6 +76,8 @@ export interface HttpFeature {
   readonly dependentWarnings?: WarnOfDependents
   /** Returns problems for `GET /mesh`, about the namespaces and environments that the caller sees. */
   hints?(isInView: (scope: Scope) => boolean): Promise<readonly string[]>
+  /** Returns what an overdue release step is waiting for, for `GET /status`. */
+  explainDelay?(flag: Flag, environment: string, nowMs: number): readonly string[]
   /** Adds metrics to `GET /metrics`. */
   metrics?(registry: Registry): void
 }

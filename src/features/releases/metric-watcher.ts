@@ -1,3 +1,4 @@
+import type { Logger } from 'pino'
 import { formatMetricGuard } from '../../authoring/description/guard-text.ts'
 import { findBlocker } from '../../authoring/releases/find-blocker.ts'
 import { listMetricGuards, listUnexpiredMetricGuards } from '../../authoring/releases/metric-guards.ts'
@@ -37,6 +38,7 @@ interface Poll {
 export class MetricWatcher {
   readonly #ruleset: Flags
   readonly #server: PrometheusServer | undefined
+  readonly #logger: Pick<Logger, 'warn'>
   /** Keyed by a namespace's list of flags, which stays the same until one of them changes. */
   readonly #releases = new WeakMap<readonly Flag[], readonly GuardedRelease[]>()
   /** Keyed by condition, so that releases with the same one share a query. */
@@ -45,9 +47,10 @@ export class MetricWatcher {
   #charts = { round: 0, readings: new Map<string, Promise<MetricReading>>() }
   #runningPreviews = 0
 
-  constructor(ruleset: Flags, server: PrometheusServer | undefined) {
+  constructor(ruleset: Flags, server: PrometheusServer | undefined, logger: Pick<Logger, 'warn'>) {
     this.#ruleset = ruleset
     this.#server = server
+    this.#logger = logger
   }
 
   /** Starts the queries that are due without waiting for them, and returns the stops that this node should write. */
@@ -112,8 +115,15 @@ export class MetricWatcher {
     const reading = await queryPrometheus(server, guard, nowMs, healthyPoints)
     // A slow response must not replace a newer one.
     if (poll.round !== toRound(nowMs)) return
+    if (reading.error && !poll.last?.reading.error) this.#logFailure(reading.error)
     const breachedMs = reading.state === 'breached' ? (poll.last?.breachedMs ?? nowMs) : undefined
     poll.last = { reading, sentMs: nowMs, breachedMs }
+  }
+
+  /** An outage fails every query in the same way, so only the first one is logged. */
+  #logFailure(reason: string): void {
+    if (this.#polls.values().some(({ last }) => last?.reading.error === reason)) return
+    this.#logger.warn({ reason }, 'failed to query a metric guard')
   }
 
   #findReading(guard: MetricGuard, nowMs: number): MetricReading {

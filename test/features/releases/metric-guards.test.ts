@@ -7,6 +7,7 @@ import { metricPreviewsMax, watchedMetricsMax } from '../../../src/base/limits.t
 import { readConfig } from '../../../src/config/config.ts'
 import type { Flag } from '../../../src/evaluation/model/model.ts'
 import { findDefaultRollout } from '../../../src/evaluation/model/served.ts'
+import { MetricWatcher } from '../../../src/features/releases/metric-watcher.ts'
 import { queryPrometheus } from '../../../src/features/releases/query-prometheus.ts'
 import { createMeshToAsk } from '../../cli/mesh-to-ask.ts'
 import { temporaryFolder } from '../../cli/temporary-folder.ts'
@@ -56,6 +57,7 @@ async function company({ hasPrometheus = true } = {}) {
     send,
     file,
     flag,
+    catalog,
     live: (line: string) => run(`${line} -e production`),
     guards: () => listMetricGuards(findDefaultRollout(flag(), 'production')),
     signIn: (name: string) => Object.assign(env, { FLAGS_API_KEY: sessionsOf(catalog)(name) }),
@@ -83,9 +85,11 @@ test('a release advances while its metric is healthy, waits without data, and st
   expect(started).not.toContain('warning')
   expect(await send('/ruleset?environment=production')).toMatch(/^(?!.*pay:errors).*waitingSteps/s)
   expect([await after(9), await after(2)]).toEqual(['On for 25%', 'On for 50%'])
+  expect(await run('status')).not.toContain('still waiting')
   prometheus.value = 'NaN'
   expect(await after(60)).toBe('On for 50%')
   expect(await run('rollouts')).toContain('100% waits for a healthy metric (no data)')
+  expect(await run('status')).toContain('100% after 10 minutes, still waiting for a healthy metric (no data)')
   prometheus.value = '0.031'
   expect(await after(1)).toBe('Off')
   expect(await run('rollouts')).toContain('pay:errors was 0.031, limit 0.02')
@@ -211,6 +215,21 @@ test.each([
   expect(await run(command === 'undo' ? 'undo LAST' : `rollback pay ${started}`)).toContain('stays off')
   expect(findDefaultRollout(flag(), 'production')).toEqual(stopped)
   expect(await run('rollouts')).toContain('release pay --resume')
+})
+
+test('each outage is logged once', heavy, async () => {
+  const { prometheus, live, catalog, flag } = await company()
+  await live(`${release} --stop-if pay:latency>2`)
+  const warn = vi.fn()
+  const watcher = new MetricWatcher(catalog.ruleset, { url: prometheus.url, headers: {} }, { warn })
+  for (const [minute, state] of ['error', 'error', 'healthy', 'error'].entries()) {
+    prometheus.respond = state === 'error' ? (response) => response.writeHead(401).end() : undefined
+    const nowMs = Date.now() + minute * 60_000
+    watcher.judge(nowMs, 0)
+    await expect.poll(() => watcher.report(flag(), 'production', nowMs)).toMatchObject([{ state }, { state }])
+  }
+  const line = [{ reason: 'Prometheus returned HTTP 401' }, 'failed to query a metric guard']
+  expect(warn.mock.calls).toEqual([line, line])
 })
 
 test('a node without the setting refuses to start such a release, and never advances one', heavy, async () => {

@@ -1,5 +1,6 @@
 import { z } from 'zod'
 import { describeNextStep, describeSettings } from '../../../authoring/description/settings-text.ts'
+import { joinWithAnd } from '../../../authoring/description/words.ts'
 import { nodeTime } from '../../../base/node-time.ts'
 import { forEachYielding } from '../../../base/pauses/yield-every.ts'
 import { formatUtc } from '../../../base/text/format-utc.ts'
@@ -10,7 +11,7 @@ import { listRunningRollouts } from '../../../evaluation/model/served.ts'
 import { type CompanyStatus, searchResponse, statusResponse } from '../../../schemas/overview.ts'
 import { overviewing, readingOverview } from '../../access/access.ts'
 import { key } from '../../schemas.ts'
-import type { RouteServices } from '../../services.ts'
+import type { HttpFeature, RouteServices } from '../../services.ts'
 import type { App } from '../../types.ts'
 import { buildSearchText, searchCharactersMax } from './flags.ts'
 import { listStops } from './stops.ts'
@@ -29,7 +30,10 @@ const searchQuery = z.strictObject({
 })
 
 /** Adds `GET /status` and `GET /search`, which cover all namespaces that the caller may read. */
-export function overviewRoutes(app: App, { catalog: { ruleset } }: Pick<RouteServices, 'catalog'>): void {
+export function overviewRoutes(
+  app: App,
+  { catalog: { ruleset }, features }: Pick<RouteServices, 'catalog' | 'features'>,
+): void {
   const listNamespaces = (permissions: Permissions, asked: string | undefined) =>
     permissions.namespacesAsked(asked) ?? ruleset.namespaces()
 
@@ -56,7 +60,7 @@ export function overviewRoutes(app: App, { catalog: { ruleset } }: Pick<RouteSer
         const asked = query.environment === undefined ? inNamespace.environments : [query.environment]
         await forEachYielding(
           ruleset.flags(namespace),
-          (flag) => void status.releases.push(...listReleases(flag, asked)),
+          (flag) => void status.releases.push(...listReleases(flag, asked, features)),
         )
         const stops = await listStops(ruleset, inNamespace, { ...query, namespace, held: true })
         status.stops.push(...stops.map((stop) => ({ namespace, ...stop })))
@@ -85,13 +89,19 @@ export function overviewRoutes(app: App, { catalog: { ruleset } }: Pick<RouteSer
   })
 }
 
-function listReleases(flag: Flag, asked: readonly string[] | undefined): CompanyStatus['releases'] {
+function listReleases(
+  flag: Flag,
+  asked: readonly string[] | undefined,
+  features: readonly HttpFeature[],
+): CompanyStatus['releases'] {
   const { namespace, key, environments = {} } = flag
   const nowMs = nodeTime.wallMs()
   return (asked ?? [defaultEnvironment, ...Object.keys(environments)]).flatMap((environment) => {
     const [running] = listRunningRollouts([flag], environment, nowMs)
-    const next = describeNextStep(flag, environment, nowMs, (at) => formatUtc(at))
-    if (!next && !running?.next && !running?.rollout.guards) return []
+    const step = describeNextStep(flag, environment, nowMs, (at) => formatUtc(at))
+    if (!step && !running?.next && !running?.rollout.guards) return []
+    const lacks = features.flatMap((feature) => feature.explainDelay?.(flag, environment, nowMs) ?? [])
+    const next = step && lacks.length > 0 ? `${step}, still waiting for ${joinWithAnd(lacks)}` : step
     return { namespace, key, environment, now: describeSettings(flag, environment, nowMs), next }
   })
 }
