@@ -97,7 +97,7 @@ test('a release advances while its metric is healthy, waits without data, and st
   expect(await send('/ruleset?environment=production')).not.toContain('pay:errors')
   expect(await live('release pay --resume')).toContain('already past its limit')
   prometheus.value = '0'
-  await live('release pay --resume')
+  expect(await live('release pay --resume')).toContain('exactly 0 for the last hour')
   expect([await after(1), guards()]).toEqual(['On for 25%', [guard]])
 })
 

@@ -75,6 +75,11 @@ export function reviewPreview(status: MetricStatus): { readonly refusal?: string
   if (value === undefined) return { warning: 'The query has no data right now. The release will wait until it does.' }
   if (isPastLimit(status, value))
     return { refusal: `The metric is already past its limit (${describeMetric(status)}).` }
+  if (points.every((point) => point.value === 0))
+    return {
+      warning:
+        'The query was exactly 0 for the last hour. Check its metric and label names, because "or vector(0)" hides typos.',
+    }
   const hasCrossed = points.some((point) => isPastLimit(status, point.value))
   return hasCrossed ? { warning: 'The metric crossed this limit in the last hour.' } : {}
 }
