@@ -18,9 +18,12 @@ testWith('Chromium', !whyNoBrowser)('the Release dialog previews a metric, and t
 
   await page.goto(`${node.url}/ui/flags/pay`)
   await button('Release…').click()
+  expect(await page.getByLabel('Guard event').inputValue()).toBe('error')
   await condition.fill('errors > 0.001')
   await page.getByText('already past its limit').waitFor()
   expect(await button('Start release').isDisabled()).toBe(true)
+  expect(await page.getByLabel('Guard event').inputValue()).toBe('')
+  expect(await page.getByLabel('By more than').count()).toBe(0)
   expect(await accessibilityFaults(page)).toEqual([])
 
   await condition.fill('errors\n  >= 2e-2')

@@ -67,6 +67,7 @@ test.each([
   ['release pay -e production --steps half', 2, 'A step is a number from 0 to 100'],
   ['release pay -e production --every 0m', 2, 'such as 30m, 1h or 2d'],
   ['release pay -e production --then pause', 2, 'need --guard'],
+  ['release pay -e production --stop-if errors>1 --then pause', 2, 'always turn the flag off'],
   ['release pay -e production --variation new', 1, 'pay has on, off. Use --variation.'],
   ['guards add pay --event error', 1, 'There are several environments.'],
   ['guards add pay --event error -e production', 1, 'run flags-mesh release pay --guard error -e production'],

@@ -23,7 +23,7 @@ import type { GuardFinding } from '../model/guard-findings.ts'
 import { describeRates } from '../model/guard-findings.ts'
 import { guardControl, guardsPatch, withGuards } from '../model/plan-release.ts'
 import type { GuardsResponse } from '../schemas.ts'
-import { GuardFields, usualGuard } from './guard-fields.tsx'
+import { GuardFields, useReportedEvents, usualGuard } from './guard-fields.tsx'
 import { MetricCharts } from './metric-chart.tsx'
 import { guardTexts as t } from './texts.ts'
 import { createGuardBadge } from './use-guards.ts'
@@ -52,6 +52,7 @@ interface GuardDialogProps extends FlagProps {
 function GuardDialog({ flag, rollout, onClose }: GuardDialogProps) {
   const name = environment.value
   const isFirst = !rollout.guards?.length
+  const reported = useReportedEvents(environment.value)
   const [guard, setGuard] = useState(isFirst ? usualGuard : { ...usualGuard, event: '' })
   const [against, setAgainst] = useState(guardControl(flag, name, rollout))
   const guards = withGuards(rollout.guards, [{ ...guard, event: guard.event.trim() }], against)
@@ -65,7 +66,7 @@ function GuardDialog({ flag, rollout, onClose }: GuardDialogProps) {
       onClose={onClose}
       onGo={(reason) => void save(flag, rollout, guards, reason)}
     >
-      <GuardFields guard={guard} environment={name} onChange={setGuard} />
+      <GuardFields guard={guard} environment={name} reported={reported} onChange={setGuard} />
       <SelectField
         label={experimentTexts.control}
         value={against}

@@ -37,7 +37,7 @@ import {
 } from '../model/plan-release.ts'
 import { findPreviousPace, paceEntries } from '../model/release-pace.ts'
 import { planLines } from '../model/release-text.ts'
-import { GuardFields, usualGuard } from './guard-fields.tsx'
+import { GuardFields, useReportedEvents, usualGuard } from './guard-fields.tsx'
 import { MetricFields, useMetricPreviews } from './metric-fields.tsx'
 import { metricTexts, releaseTexts as t } from './texts.ts'
 
@@ -97,12 +97,16 @@ function ReleaseDialog({ flag, environment, onClose }: ReleaseProps & { readonly
     currentPercentage(flag, environment, variation, now.value),
   )
   const isResuming = findDefaultRollout(flag, environment) && findPreviousPace(entries ?? [], environment, variation)
-  const guard = chosenGuard ?? (isResuming ? { ...usualGuard, event: '' } : usualGuard)
   const steps = typedSteps ?? pace.steps.join(', ')
   const everyMs = chosenEveryMs ?? pace.everyMs
   const minUsers = chosenMinUsers ?? pace.minUsers ?? usualMinUsers
   const conditions = typedConditions ?? pace.stopIf?.map(formatMetricGuard) ?? []
   const { previews, stopIf, areMetricsReady } = useMetricPreviews(conditions)
+  const reported = useReportedEvents(environment)
+  // A team that only uses Prometheus would wait forever for the default event.
+  const usesOnlyMetrics =
+    conditions.some((text) => text.trim() !== '') && !reported.body?.events.includes(usualGuard.event)
+  const guard = chosenGuard ?? (isResuming || usesOnlyMetrics ? { ...usualGuard, event: '' } : usualGuard)
   const intervalsMs = [...new Set([...usualIntervalsMs, everyMs])]
   // Only a flag with a percentage can have an earlier release, whose steps are about to replace the usual ones.
   const isLoading = !entries && !problem && findDefaultRollout(flag, environment) !== undefined
@@ -174,7 +178,7 @@ function ReleaseDialog({ flag, environment, onClose }: ReleaseProps & { readonly
       />
 
       <NotLoaded what="steps" problem={unlessForbidden(problem)} />
-      <GuardFields guard={guard} environment={environment} isOptional onChange={setGuard} />
+      <GuardFields guard={guard} environment={environment} reported={reported} isOptional onChange={setGuard} />
       <MetricFields conditions={conditions} previews={previews} onChange={setConditions} />
       {previewed && <PatchPreview patches={{ [flag.key]: previewed }} isBrief />}
       {isValid ? (
