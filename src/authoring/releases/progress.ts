@@ -103,6 +103,12 @@ export function describeFinishedPlan(rollout: Rollout | undefined): object | und
   return rollout && release && isFinished(rollout, release) ? describePlan(rollout, release) : undefined
 }
 
+/** Like `describeFinishedPlan`, for a paused or stopped release of which `sent` only changes the metric guards. */
+export function describeHaltedPlan(stored: Rollout | undefined, sent: Rollout | undefined): object | undefined {
+  if (!stored?.release || !sent || !sameJson(takeMetricGuards(stored, sent), sent)) return undefined
+  return describePlan(stored, stored.release)
+}
+
 function describePlan(rollout: Rollout, release: Release): object {
   const { waitingSteps: _, ...settings } = rollout
   const schedule = splitSchedule(rollout, release).fixed

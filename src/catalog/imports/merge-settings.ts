@@ -3,7 +3,12 @@ import { withPart } from '../../authoring/edits/merge-edits.ts'
 import { parsePartPath, readEnvironmentSettings, splitIntoParts, toPartPath } from '../../authoring/edits/parts.ts'
 import { withSalt } from '../../authoring/edits/renamed.ts'
 import { withEnvironmentSettings } from '../../authoring/edits/with-settings.ts'
-import { describeFinishedPlan, keepProgress, withoutProgress } from '../../authoring/releases/progress.ts'
+import {
+  describeFinishedPlan,
+  describeHaltedPlan,
+  keepProgress,
+  withoutProgress,
+} from '../../authoring/releases/progress.ts'
 import { isObject } from '../../base/is-object.ts'
 import { type Steps, sortInSteps } from '../../base/pauses/steps.ts'
 import { defaultEnvironment } from '../../evaluation/model/effective-settings.ts'
@@ -117,6 +122,11 @@ export function* mergeSettings(
   const [inFile, inCluster] = [yield* listComparable(current), yield* listComparable(stored)]
   const [file, cluster] = [listSettings(definition), listSettings(stored)]
   const clusterChanges = yield* findClusterChanges(stored, before ?? new Map(), hasher)
+  // A stop does not conflict with a new limit, as long as nobody has edited the plan in the cluster.
+  const onlyCorrectsMetrics = (path: string) => {
+    const rollout = describeHaltedPlan(findRollout(inCluster.get(path)), findRollout(inFile.get(path)))
+    return rollout !== undefined && before?.get(path)?.[1] === hasher.hash({ rollout })
+  }
   const changed: string[] = []
   const drift: Divergence[] = []
   const conflicts: Divergence[] = []
@@ -130,7 +140,7 @@ export function* mergeSettings(
     const divergence = { path, file: file.get(path), cluster: cluster.get(path) }
     if (!hasFileChanged(path, before ?? new Map(), after)) {
       if (clusterChanges.has(path)) drift.push(divergence)
-    } else if (before && clusterChanges.has(path)) conflicts.push(divergence)
+    } else if (before && clusterChanges.has(path) && !onlyCorrectsMetrics(path)) conflicts.push(divergence)
     else if (before || !dropsAutomation(divergence)) changed.push(path)
     else if (sameJson(findRollout(divergence.file)?.weights, findRollout(divergence.cluster)?.weights))
       drift.push(divergence)

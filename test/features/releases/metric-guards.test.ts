@@ -55,7 +55,6 @@ async function company({ hasPrometheus = true } = {}) {
     prometheus,
     run,
     send,
-    file,
     flag,
     catalog,
     live: (line: string) => run(`${line} -e production`),
@@ -189,14 +188,19 @@ test('apply keeps progress and conditions, unless the file changes them', heavy,
 })
 
 test('a file can raise the limit that stopped a release', heavy, async () => {
-  const { prometheus, live, run, after, apply, file } = await company()
+  const { prometheus, live, after, apply } = await company()
   await apply(defineFlag('pay', [guard]))
   prometheus.value = '0.03'
   expect(await after(1)).toBe('Off')
-  expect(await apply(defineFlag('pay', [{ ...guard, limit: 0.05 }]))).toContain('--prefer')
-  await run(`apply --three-way --prefer file -f ${file}`)
+  for (const limit of [0.04, 0.05])
+    expect(await apply(defineFlag('pay', [{ ...guard, limit }]))).not.toMatch(/conflict/i)
   expect(await after(1)).toBe('Off')
   expect(await live('release pay --resume')).toContain('turn off if pay:errors > 0.05')
+
+  await live('release pay --resume --stop-if pay:errors>0.1')
+  prometheus.value = '1'
+  expect(await after(1)).toBe('Off')
+  expect(await apply(defineFlag('pay', [guard]))).toMatch(/conflict/i)
 })
 
 test.each([
