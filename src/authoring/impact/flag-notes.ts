@@ -29,7 +29,7 @@ export function* listFlagNotes(
       message: 'The list of variations changes, so the running experiment, guard or bandit starts over.',
     }
   const [oldSteps, steps] = [before, after].map((flag) => flag && describeUndatedSteps(flag, environment, nowMs))
-  if (steps !== oldSteps)
+  if (steps !== oldSteps && !(before && switchesToDates(before, after, environment, nowMs)))
     yield {
       code: 'LATER_STEPS',
       message: steps ? `Later, the rollout ${steps}.` : `The rollout no longer ${oldSteps}.`,
@@ -49,6 +49,12 @@ function staysOff(flag: FlagDefinition, environment: string, nowMs: number): boo
     ({ at, enabled }) => enabled && Date.parse(at) > nowMs,
   )
   return !turnsOn && !resolveDefaultResult(flag, environment, nowMs).enabled
+}
+
+/** Such a release still advances, and the impact already lists its dates. */
+function switchesToDates(before: FlagDefinition, after: FlagDefinition, environment: string, nowMs: number): boolean {
+  if (!findDefaultRollout(before, environment)?.waitingSteps || staysOff(after, environment, nowMs)) return false
+  return listPendingSteps(findDefaultRollout(after, environment), nowMs).some(({ at }) => at)
 }
 
 function describeUndatedSteps(flag: FlagDefinition, environment: string, nowMs: number): string | undefined {

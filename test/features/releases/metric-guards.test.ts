@@ -117,7 +117,7 @@ test('turning a stopped flag on overrules the guard', heavy, async () => {
   await live(release)
   prometheus.value = '1'
   expect(await after(1)).toBe('Off')
-  await live('on pay')
+  expect(await live('on pay')).toMatch(/no longer watched.*release --resume/)
   expect(await after(1)).toBe('On for 25%')
 })
 
@@ -234,6 +234,18 @@ test('each outage is logged once', heavy, async () => {
   }
   const line = [{ reason: 'Prometheus returned HTTP 401' }, 'failed to query a metric guard']
   expect(warn.mock.calls).toEqual([line, line])
+})
+
+test('the CLI explains how to change a condition, and what that does to the steps', heavy, async () => {
+  const { live } = await company()
+  await live(release)
+  for (const line of ['guards --help', 'guards remove pay --event error'])
+    expect(await live(line)).toContain('--resume --no-stop-if')
+  const preview = (options: string) => live(`release pay --resume --dry-run ${options}`)
+  expect(await preview('--stop-if pay:errors>0.5')).not.toContain('replaces the schedule')
+  for (const options of ['--every 1h', '--steps 25 50 75'])
+    expect(await preview(options)).toContain('replaces the schedule')
+  expect(await preview('--no-stop-if')).not.toContain('no longer advances')
 })
 
 test('a node without the setting refuses to start such a release, and never advances one', heavy, async () => {

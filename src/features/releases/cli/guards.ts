@@ -48,12 +48,16 @@ interface Guarded {
   readonly rollout: Rollout
 }
 
+const metricAdvice =
+  'Change metric guards with release --resume --stop-if, or remove them with release --resume --no-stop-if.'
+
 /** `guards KEY`, `guards add` and `guards remove`. */
 export function addGuardCommands(program: Command, start: Start): void {
   const guards = program
     .command('guards')
     .description("show what a rollout's guards have seen, or add or remove a guard")
     .argument('<key>', 'flag key')
+    .addHelpText('after', `\n${metricAdvice}`)
   addConnectionOptions(guards, 'namespace', 'environment').action(start(showGuards))
 
   const changing = (name: string, description: string, change: typeof addGuard) => {
@@ -71,7 +75,9 @@ export function addGuardCommands(program: Command, start: Start): void {
         // A flag can have the name of the subcommand.
         if (key === undefined && event === undefined) return showGuards(session, name)
         if (key === undefined || !event)
-          throw new UsageError(`Name the flag and the event: flags-mesh guards ${name} KEY --event error`)
+          throw new UsageError(
+            `Name the flag and the event: flags-mesh guards ${name} KEY --event error\n${metricAdvice}`,
+          )
         await editFlag(session, key, async (flag, conditional) =>
           change(conditional, await findRollout(session, flag), { ...options, event }),
         )
@@ -158,8 +164,9 @@ async function removeGuard(session: Session, guarded: Guarded, { event, reason }
   const { guards: held = [] } = rollout
   const guards = held.filter((guard) => guard.event !== event)
   const others = held.length > 0 ? ` Its guards watch ${held.map((guard) => guard.event).join(', ')}.` : ''
+  const advice = listMetricGuards(rollout).length > 0 ? ` ${metricAdvice}` : ''
   if (guards.length === held.length)
-    throw new CommandError(`${flag.key} has no guard for ${event} in ${environment}.${others}`)
+    throw new CommandError(`${flag.key} has no guard for ${event} in ${environment}.${others}${advice}`)
   const message = `Removed the guard for ${event} from ${flag.key} in ${environment}.`
   await writeGuards(session, guarded, { guards, message, reason })
 }

@@ -1,13 +1,14 @@
 import { formatMetricGuard } from '../../../authoring/description/guard-text.ts'
 import { listMetricGuards, listUnexpiredMetricGuards } from '../../../authoring/releases/metric-guards.ts'
+import { releaseState } from '../../../authoring/releases/states.ts'
 import type { Warning } from '../../../authoring/warnings/warning.ts'
 import { listFlagEnvironments } from '../../../evaluation/model/effective-settings.ts'
 import { findRenameTarget } from '../../../evaluation/model/former-key.ts'
 import type { FlagDefinition } from '../../../evaluation/model/model.ts'
-import { findDefaultRollout } from '../../../evaluation/model/served.ts'
+import { findDefaultRollout, resolveDefaultResult } from '../../../evaluation/model/served.ts'
 import { fallthroughPath } from './ended-warnings.ts'
 
-/** Warns when a write removes a metric guard, or adds one that may not protect the release. */
+/** Warns when a write removes or overrules a metric guard, or adds one that may not protect the release. */
 export function* metricWarnings(
   before: FlagDefinition | undefined,
   after: FlagDefinition,
@@ -24,6 +25,15 @@ export function* metricWarnings(
     for (const former of listUnexpiredMetricGuards(before && findDefaultRollout(before, name), nowMs))
       if (!guards.some(({ query, op }) => query === former.query && op[0] === former.op[0]))
         yield warn(`loses its metric guard ${formatMetricGuard(former)}`)
+
+    const isOn = (flag: FlagDefinition) => resolveDefaultResult(flag, name, nowMs).enabled
+    if (before && listMetricGuards(findDefaultRollout(after, name)).length > 0 && !isOn(before) && isOn(after)) {
+      const state = releaseState(after, name, nowMs)
+      const unwatched = 'is served again, but its metric is no longer watched. To watch it,'
+      if (state === 'paused') yield warn(`${unwatched} use release --resume`)
+      if (state === 'finished' && guards.length > 0)
+        yield warn(`${unwatched} turn the flag off and use release --resume`)
+    }
 
     const added = guards.filter(({ query }) => !hadQuery(name, query))
     if (added.length === 0) continue

@@ -3,7 +3,7 @@ import { capitalize, pluralize } from '../../../authoring/description/words.ts'
 /** The guards of a rollout. */
 export const guardTexts = {
   heading: 'Guards',
-  text: 'Stop the rollout when a metric gets worse',
+  text: 'Stop the rollout based on an event, such as errors',
   add: 'Add guard',
   remove: (event: string) => `Remove the guard for ${event}`,
   event: 'Event',
