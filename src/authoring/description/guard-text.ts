@@ -1,5 +1,6 @@
 import type { Guard, MetricGuard } from '../../evaluation/model/model.ts'
 import { formatName } from './format-value.ts'
+import { shorten } from './words.ts'
 
 /** Describes a guard: `pause if error events increase by more than 20%`. */
 export function describeGuard(guard: Guard | MetricGuard): string {
@@ -12,6 +13,11 @@ export function describeGuard(guard: Guard | MetricGuard): string {
 /** Returns the condition as `--stop-if` takes it. */
 export function formatMetricGuard({ query, op, limit }: MetricGuard): string {
   return `${query} ${op} ${limit}`
+}
+
+/** Names a metric guard in a table cell. */
+export function shortenQuery({ query }: MetricGuard): string {
+  return shorten(query.replaceAll(/\s+/g, ' '), 40)
 }
 
 function toleranceText(worseBy: Guard['worseBy']): string {

@@ -20,6 +20,8 @@ export interface Access {
   readonly role: RequiredRole
   /** The role that suffices with `?dryRun=true`. */
   readonly dryRunRole?: Role
+  /** The route is not logged as a write, whatever its role. */
+  readonly storesNothing?: true
   /**
    * The most detailed level of data in the responses. Keys that may not see it are rejected; `request.permissions` filters the
    * responses for all others.

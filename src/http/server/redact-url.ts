@@ -14,7 +14,7 @@ const shownInWrites = new Set([
 
 /** True for routes that change flags, keys or other stored data. */
 export function isWrite(access: Access | undefined): boolean {
-  return access?.role === 'write' || access?.role === 'admin'
+  return (access?.role === 'write' || access?.role === 'admin') && !access.storesNothing
 }
 
 interface LoggedRequest {

@@ -105,6 +105,6 @@ test('a harmful release stops, and a harmless one waits out a Prometheus outage 
   expect(await run('rollouts')).toMatch(/On for 25% +100% waits for a healthy metric \(Prometheus is unreachable/)
 
   startPrometheus(address, service, folder)
-  await expect.poll(() => run('rollouts'), patiently).toMatch(/^harmless .* On for everyone +none +metric: 0\.005/m)
+  await expect.poll(() => run('rollouts'), patiently).toMatch(/^harmless .* On for everyone +none +\S.*: 0\.005/m)
   await convergence([first, second, third])
 })

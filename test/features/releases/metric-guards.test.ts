@@ -8,6 +8,7 @@ import { readConfig } from '../../../src/config/config.ts'
 import type { Flag } from '../../../src/evaluation/model/model.ts'
 import { findDefaultRollout } from '../../../src/evaluation/model/served.ts'
 import { MetricWatcher } from '../../../src/features/releases/metric-watcher.ts'
+import { describeMetricWait } from '../../../src/features/releases/model/metric-reading.ts'
 import { queryPrometheus } from '../../../src/features/releases/query-prometheus.ts'
 import { createMeshToAsk } from '../../cli/mesh-to-ask.ts'
 import { temporaryFolder } from '../../cli/temporary-folder.ts'
@@ -92,7 +93,7 @@ test('a release advances while its metric is healthy, waits without data, and st
   prometheus.value = '0.031'
   expect(await after(1)).toBe('Off')
   expect(await run('rollouts')).toContain('pay:errors was 0.031, limit 0.02')
-  expect(await live('guards pay')).toMatch(/not being watched +turn off if pay:errors > 0.02/)
+  expect(await live('guards pay')).toMatch(/STATE +GUARD\nnot being watched +turn off if pay:errors > 0.02/)
   expect(await send('/ruleset?environment=production')).not.toContain('pay:errors')
   expect(await live('release pay --resume')).toContain('already past its limit')
   prometheus.value = '0'
@@ -107,7 +108,7 @@ test.each([
   const { prometheus, live, run, after } = await company()
   await live(release)
   expect([await after(11), await after(11)]).toEqual(['On for 50%', 'On for everyone'])
-  expect(await run('rollouts')).toMatch(/On for everyone +none +metric: 0.005, limit 0.02/)
+  expect(await run('rollouts')).toMatch(/On for everyone +none +pay:errors: 0.005, limit 0.02/)
   prometheus.value = '+Inf'
   expect(await after(minutes)).toBe(expected)
 })
@@ -246,6 +247,20 @@ test('the CLI explains how to change a condition, and what that does to the step
   for (const options of ['--every 1h', '--steps 25 50 75'])
     expect(await preview(options)).toContain('replaces the schedule')
   expect(await preview('--no-stop-if')).not.toContain('no longer advances')
+})
+
+test('rollouts names each query, and reports an outage once', heavy, async () => {
+  const { prometheus, live, after } = await company()
+  await live(`${release} --stop-if ${'x'.repeat(50)}>2`)
+  prometheus.respond = (response) => response.writeHead(503).end()
+  await after(1)
+  expect(await live('rollouts')).toMatch(
+    /metric \(Prometheus returned HTTP 503\), and until .* pay:errors, x{39}…: not checked$/m,
+  )
+})
+
+test('a step waits for a recovered metric to stay healthy', () => {
+  expect(describeMetricWait({ ...guard, state: 'suspect', value: 0.01, points: [] })).toContain('to stay healthy')
 })
 
 test('a node without the setting refuses to start such a release, and never advances one', heavy, async () => {

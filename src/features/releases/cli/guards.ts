@@ -128,7 +128,7 @@ function describeGuards({ guards, metrics = [], warnings }: GuardsResponse, isOf
   })
   const tables = [
     [['EVENT', 'VARIATION', 'USERS WITH IT', 'COMPARED WITH', 'STATE', 'GUARD'], ...rows],
-    [['METRIC', 'GUARD'], ...metrics.map((status) => [describeMetric(status), describeGuard(status)])],
+    [['STATE', 'GUARD'], ...metrics.map((status) => [describeMetric(status), describeGuard(status)])],
   ].filter((table) => table.length > 1)
   return `${tables.map(formatTable).join('\n')}${describeWarnings(warnings)}`
 }

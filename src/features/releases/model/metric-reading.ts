@@ -59,8 +59,18 @@ export function describeMetric(status: MetricStatus): string {
   const { state, value, error, limit } = status
   if (state === 'inactive') return 'not being watched'
   if (value === undefined) return error ?? (state === 'pending' ? 'not checked yet' : 'no data')
-  const isRecovering = state === 'suspect' && !isPastLimit(status, value)
-  return `${formatMetric(value)}, limit ${limit}${isRecovering ? ', healthy for less than a minute' : ''}`
+  return `${formatMetric(value)}, limit ${limit}${isRecovering(status) ? ', healthy for less than a minute' : ''}`
+}
+
+/** Completes "The step waits for". */
+export function describeMetricWait(status: MetricStatus): string {
+  return isRecovering(status)
+    ? 'a metric to stay healthy for a full minute'
+    : `a healthy metric (${describeMetric(status)})`
+}
+
+function isRecovering(status: MetricStatus): boolean {
+  return status.state === 'suspect' && status.value !== undefined && !isPastLimit(status, status.value)
 }
 
 /** Decides from the last hour whether a guard can protect a release. The CLI and the dashboard both follow this. */
