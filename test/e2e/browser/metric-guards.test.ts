@@ -37,4 +37,6 @@ testWith('Chromium', !whyNoBrowser)('the Release dialog previews a metric, and t
   expect(await condition.inputValue()).toBe('errors >= 0.02')
   await page.goto(`${node.url}/ui/rollouts/pay`)
   await page.getByText('Stop if >= 0.02').waitFor()
+  const writes = node.log.filter(({ msg }) => msg === 'write').map(({ url }) => url)
+  expect(writes.join()).toMatch(/^(?!.*preview).*pay\/rollout/)
 })

@@ -191,17 +191,18 @@ test('apply keeps progress and conditions, unless the file changes them', heavy,
 test('a file can raise the limit that stopped a release', heavy, async () => {
   const { prometheus, live, after, apply } = await company()
   await apply(defineFlag('pay', [guard]))
+  expect(await after(11)).toBe('On for 50%')
   prometheus.value = '0.03'
   expect(await after(1)).toBe('Off')
   for (const limit of [0.04, 0.05])
-    expect(await apply(defineFlag('pay', [{ ...guard, limit }]))).not.toMatch(/conflict/i)
+    expect(await apply(defineFlag('pay', [{ ...guard, limit }]))).not.toContain('--prefer')
   expect(await after(1)).toBe('Off')
   expect(await live('release pay --resume')).toContain('turn off if pay:errors > 0.05')
 
   await live('release pay --resume --stop-if pay:errors>0.1')
   prometheus.value = '1'
   expect(await after(1)).toBe('Off')
-  expect(await apply(defineFlag('pay', [guard]))).toMatch(/conflict/i)
+  expect(await apply(defineFlag('pay', [guard]))).toContain('--prefer')
 })
 
 test.each([

@@ -52,7 +52,7 @@ interface GuardDialogProps extends FlagProps {
 function GuardDialog({ flag, rollout, onClose }: GuardDialogProps) {
   const name = environment.value
   const isFirst = !rollout.guards?.length
-  const reported = useReportedEvents(environment.value)
+  const reported = useReportedEvents(name)
   const [guard, setGuard] = useState(isFirst ? usualGuard : { ...usualGuard, event: '' })
   const [against, setAgainst] = useState(guardControl(flag, name, rollout))
   const guards = withGuards(rollout.guards, [{ ...guard, event: guard.event.trim() }], against)
