@@ -24,6 +24,9 @@ testWith('Chromium', !whyNoBrowser)('the Release dialog previews a metric, and t
   expect(await button('Start release').isDisabled()).toBe(true)
   expect(await page.getByLabel('Guard event').inputValue()).toBe('')
   expect(await page.getByLabel('By more than').count()).toBe(0)
+  expect(await page.getByLabel('Each step also waits for').inputValue()).toBe('0')
+  await page.setViewportSize({ width: 1_440, height: 900 })
+  expect((await button('Start release').boundingBox())?.y).toBeLessThan(860)
   expect(await accessibilityFaults(page)).toEqual([])
 
   await condition.fill('errors\n  >= 2e-2')

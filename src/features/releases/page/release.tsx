@@ -99,19 +99,20 @@ function ReleaseDialog({ flag, environment, onClose }: ReleaseProps & { readonly
   const isResuming = findDefaultRollout(flag, environment) && findPreviousPace(entries ?? [], environment, variation)
   const steps = typedSteps ?? pace.steps.join(', ')
   const everyMs = chosenEveryMs ?? pace.everyMs
-  const minUsers = chosenMinUsers ?? pace.minUsers ?? usualMinUsers
   const conditions = typedConditions ?? pace.stopIf?.map(formatMetricGuard) ?? []
   const { previews, stopIf, areMetricsReady } = useMetricPreviews(conditions)
+  const hasQuery = conditions.some((text) => text.trim() !== '')
   const reported = useReportedEvents(environment)
   // A team that only uses Prometheus would wait forever for the default event.
-  const usesOnlyMetrics =
-    conditions.some((text) => text.trim() !== '') && !reported.body?.events.includes(usualGuard.event)
+  const usesOnlyMetrics = hasQuery && !reported.body?.events.includes(usualGuard.event)
   const guard = chosenGuard ?? (isResuming || usesOnlyMetrics ? { ...usualGuard, event: '' } : usualGuard)
   const intervalsMs = [...new Set([...usualIntervalsMs, everyMs])]
   // Only a flag with a percentage can have an earlier release, whose steps are about to replace the usual ones.
   const isLoading = !entries && !problem && findDefaultRollout(flag, environment) !== undefined
   const event = guard.event.trim()
   const guards = event === '' ? [] : [{ ...guard, event, against: undefined }]
+  // Some SDKs never report users, and a metric guard does not need them.
+  const minUsers = chosenMinUsers ?? pace.minUsers ?? (hasQuery && guards.length === 0 ? 0 : usualMinUsers)
   const minEvents = guards.length > 0 && minUsers > 0 ? (pace.minEvents ?? 1) : 0
   const planNow = () =>
     tryPlanRelease(flag, steps, { environment, variation, guards, everyMs, minUsers, minEvents, stopIf, split })
