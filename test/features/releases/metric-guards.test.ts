@@ -7,6 +7,8 @@ import { metricPreviewsMax, watchedMetricsMax } from '../../../src/base/limits.t
 import { readConfig } from '../../../src/config/config.ts'
 import type { Flag } from '../../../src/evaluation/model/model.ts'
 import { findDefaultRollout } from '../../../src/evaluation/model/served.ts'
+import { MetricWatcher } from '../../../src/features/releases/metric-watcher.ts'
+import { describeMetricWait } from '../../../src/features/releases/model/metric-reading.ts'
 import { queryPrometheus } from '../../../src/features/releases/query-prometheus.ts'
 import { createMeshToAsk } from '../../cli/mesh-to-ask.ts'
 import { temporaryFolder } from '../../cli/temporary-folder.ts'
@@ -54,7 +56,8 @@ async function company({ hasPrometheus = true } = {}) {
     prometheus,
     run,
     send,
-    file,
+    flag,
+    catalog,
     live: (line: string) => run(`${line} -e production`),
     guards: () => listMetricGuards(findDefaultRollout(flag(), 'production')),
     signIn: (name: string) => Object.assign(env, { FLAGS_API_KEY: sessionsOf(catalog)(name) }),
@@ -82,17 +85,19 @@ test('a release advances while its metric is healthy, waits without data, and st
   expect(started).not.toContain('warning')
   expect(await send('/ruleset?environment=production')).toMatch(/^(?!.*pay:errors).*waitingSteps/s)
   expect([await after(9), await after(2)]).toEqual(['On for 25%', 'On for 50%'])
+  expect(await run('status')).not.toContain('still waiting')
   prometheus.value = 'NaN'
   expect(await after(60)).toBe('On for 50%')
   expect(await run('rollouts')).toContain('100% waits for a healthy metric (no data)')
+  expect(await run('status')).toContain('100% after 10 minutes, still waiting for a healthy metric (no data)')
   prometheus.value = '0.031'
   expect(await after(1)).toBe('Off')
   expect(await run('rollouts')).toContain('pay:errors was 0.031, limit 0.02')
-  expect(await live('guards pay')).toMatch(/not being watched +turn off if pay:errors > 0.02/)
+  expect(await live('guards pay')).toMatch(/STATE +GUARD\nnot being watched +turn off if pay:errors > 0.02/)
   expect(await send('/ruleset?environment=production')).not.toContain('pay:errors')
   expect(await live('release pay --resume')).toContain('already past its limit')
   prometheus.value = '0'
-  await live('release pay --resume')
+  expect(await live('release pay --resume')).toContain('exactly 0 for the last hour')
   expect([await after(1), guards()]).toEqual(['On for 25%', [guard]])
 })
 
@@ -103,7 +108,7 @@ test.each([
   const { prometheus, live, run, after } = await company()
   await live(release)
   expect([await after(11), await after(11)]).toEqual(['On for 50%', 'On for everyone'])
-  expect(await run('rollouts')).toMatch(/On for everyone +none +metric: 0.005, limit 0.02/)
+  expect(await run('rollouts')).toMatch(/On for everyone +none +pay:errors: 0.005, limit 0.02/)
   prometheus.value = '+Inf'
   expect(await after(minutes)).toBe(expected)
 })
@@ -113,7 +118,7 @@ test('turning a stopped flag on overrules the guard', heavy, async () => {
   await live(release)
   prometheus.value = '1'
   expect(await after(1)).toBe('Off')
-  await live('on pay')
+  expect(await live('on pay')).toMatch(/no longer watched.*release --resume/)
   expect(await after(1)).toBe('On for 25%')
 })
 
@@ -184,14 +189,79 @@ test('apply keeps progress and conditions, unless the file changes them', heavy,
 })
 
 test('a file can raise the limit that stopped a release', heavy, async () => {
-  const { prometheus, live, run, after, apply, file } = await company()
+  const { prometheus, live, after, apply } = await company()
   await apply(defineFlag('pay', [guard]))
+  expect(await after(11)).toBe('On for 50%')
   prometheus.value = '0.03'
   expect(await after(1)).toBe('Off')
-  expect(await apply(defineFlag('pay', [{ ...guard, limit: 0.05 }]))).toContain('--prefer')
-  await run(`apply --three-way --prefer file -f ${file}`)
+  for (const limit of [0.04, 0.05])
+    expect(await apply(defineFlag('pay', [{ ...guard, limit }]))).not.toContain('--prefer')
   expect(await after(1)).toBe('Off')
   expect(await live('release pay --resume')).toContain('turn off if pay:errors > 0.05')
+
+  await live('release pay --resume --stop-if pay:errors>0.1')
+  prometheus.value = '1'
+  expect(await after(1)).toBe('Off')
+  expect(await apply(defineFlag('pay', [guard]))).toContain('--prefer')
+})
+
+test.each([
+  ['undo', '--stop-if pay:errors>0.02'],
+  ['rollback', '--stop-if pay:errors>0.02'],
+  ['undo', '--guard error --min-users 5'],
+  ['rollback', '--guard error'],
+])('%s keeps the plan of a stopped release with %s', heavy, async (command, options) => {
+  const { prometheus, live, run, after, flag } = await company()
+  await live(`release pay --steps 25 50 100 --every 10m ${options}`)
+  const started = flag().version
+  prometheus.value = '1'
+  await (options.includes('--stop-if') ? after(1) : live('off pay --hold'))
+  const stopped = findDefaultRollout(flag(), 'production')
+  expect(stopped?.release?.percentages).toEqual([25, 50, 100])
+  expect(await run(command === 'undo' ? 'undo LAST' : `rollback pay ${started}`)).toContain('stays off')
+  expect(findDefaultRollout(flag(), 'production')).toEqual(stopped)
+  expect(await run('rollouts')).toContain('release pay --resume')
+})
+
+test('each outage is logged once', heavy, async () => {
+  const { prometheus, live, catalog, flag } = await company()
+  await live(`${release} --stop-if pay:latency>2`)
+  const warn = vi.fn()
+  const watcher = new MetricWatcher(catalog.ruleset, { url: prometheus.url, headers: {} }, { warn })
+  for (const [minute, state] of ['error', 'error', 'healthy', 'error'].entries()) {
+    prometheus.respond = state === 'error' ? (response) => response.writeHead(401).end() : undefined
+    const nowMs = Date.now() + minute * 60_000
+    watcher.judge(nowMs, 0)
+    await expect.poll(() => watcher.report(flag(), 'production', nowMs)).toMatchObject([{ state }, { state }])
+  }
+  const line = [{ reason: 'Prometheus returned HTTP 401' }, 'failed to query a metric guard']
+  expect(warn.mock.calls).toEqual([line, line])
+})
+
+test('the CLI explains how to change a condition, and what that does to the steps', heavy, async () => {
+  const { live } = await company()
+  await live(release)
+  for (const line of ['guards --help', 'guards remove pay --event error'])
+    expect(await live(line)).toContain('--resume --no-stop-if')
+  const preview = (options: string) => live(`release pay --resume --dry-run ${options}`)
+  expect(await preview('--stop-if pay:errors>0.5')).not.toContain('replaces the schedule')
+  for (const options of ['--every 1h', '--steps 25 50 75'])
+    expect(await preview(options)).toContain('replaces the schedule')
+  expect(await preview('--no-stop-if')).not.toContain('no longer advances')
+})
+
+test('rollouts names each query, and reports an outage once', heavy, async () => {
+  const { prometheus, live, after } = await company()
+  await live(`${release} --stop-if ${'x'.repeat(50)}>2`)
+  prometheus.respond = (response) => response.writeHead(503).end()
+  await after(1)
+  expect(await live('rollouts')).toMatch(
+    /metric \(Prometheus returned HTTP 503\), and until .* pay:errors, x{39}…: not checked$/m,
+  )
+})
+
+test('a step waits for a recovered metric to stay healthy', () => {
+  expect(describeMetricWait({ ...guard, state: 'suspect', value: 0.01, points: [] })).toContain('to stay healthy')
 })
 
 test('a node without the setting refuses to start such a release, and never advances one', heavy, async () => {

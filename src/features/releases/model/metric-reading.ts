@@ -59,8 +59,18 @@ export function describeMetric(status: MetricStatus): string {
   const { state, value, error, limit } = status
   if (state === 'inactive') return 'not being watched'
   if (value === undefined) return error ?? (state === 'pending' ? 'not checked yet' : 'no data')
-  const isRecovering = state === 'suspect' && !isPastLimit(status, value)
-  return `${formatMetric(value)}, limit ${limit}${isRecovering ? ', healthy for less than a minute' : ''}`
+  return `${formatMetric(value)}, limit ${limit}${isRecovering(status) ? ', healthy for less than a minute' : ''}`
+}
+
+/** Completes "The step waits for". */
+export function describeMetricWait(status: MetricStatus): string {
+  return isRecovering(status)
+    ? 'a metric to stay healthy for a full minute'
+    : `a healthy metric (${describeMetric(status)})`
+}
+
+function isRecovering(status: MetricStatus): boolean {
+  return status.state === 'suspect' && status.value !== undefined && !isPastLimit(status, status.value)
 }
 
 /** Decides from the last hour whether a guard can protect a release. The CLI and the dashboard both follow this. */
@@ -75,6 +85,11 @@ export function reviewPreview(status: MetricStatus): { readonly refusal?: string
   if (value === undefined) return { warning: 'The query has no data right now. The release will wait until it does.' }
   if (isPastLimit(status, value))
     return { refusal: `The metric is already past its limit (${describeMetric(status)}).` }
+  if (points.every((point) => point.value === 0))
+    return {
+      warning:
+        'The query was exactly 0 for the last hour. Check its metric and label names, because "or vector(0)" hides typos.',
+    }
   const hasCrossed = points.some((point) => isPastLimit(status, point.value))
   return hasCrossed ? { warning: 'The metric crossed this limit in the last hour.' } : {}
 }
