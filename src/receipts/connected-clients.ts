@@ -133,8 +133,8 @@ export class ConnectedClients {
   polled(poll: Poll): void {
     if (poll.identity) {
       const id = digestIdentity(poll.identity, identifyPoller(poll.description, poll.program))
-      if (canBeTurnedAway(poll.identity)) this.#proxied.add(poll.description)
-      this.#identified.polled(id, poll)
+      const client = this.#identified.polled(id, poll)
+      if (client && canBeTurnedAway(poll.identity)) this.#proxied.add(client.description)
       return
     }
     const id = shortenName(poll.id)

@@ -45,8 +45,8 @@ export class IdentifiedClients {
       this.#closed.set(id, { stream, untilMs: performance.now() + keptMs })
   }
 
-  polled(id: string, poll: Poll): void {
-    this.#polling.add(id, id, poll)
+  polled(id: string, poll: Poll): PollingClient | undefined {
+    return this.#polling.add(id, id, poll)
   }
 
   departed(id: string): void {

@@ -1,6 +1,7 @@
 import { pollingClientsMax } from '../base/limits.ts'
 import { nodeTime } from '../base/node-time.ts'
-import type { Client, LostClient, Poll } from './client.ts'
+import { detach } from '../base/text/detach.ts'
+import type { Client, ClientDescription, LostClient, Poll } from './client.ts'
 
 /** The assumed interval of a client that has polled once. */
 const firstIntervalMs = 30_000
@@ -28,8 +29,12 @@ export class PollingClients {
     return performance.now() < this.#unlistedUntilMs
   }
 
-  /** `id` and `program` replace the long names in the poll. */
-  add(id: string, program: string, { description, isUnchanged, statedIntervalMs, startedMs }: Poll): void {
+  /** `id` and `program` replace the long names in the poll. Returns undefined if there is no room. */
+  add(
+    id: string,
+    program: string,
+    { description, isUnchanged, statedIntervalMs, startedMs }: Poll,
+  ): PollingClient | undefined {
     const earlier = this.#clients.get(id)
     const seenMs = performance.now()
     const seenWallMs = Math.floor(nodeTime.wallMs())
@@ -38,18 +43,21 @@ export class PollingClients {
     const observedMs = earlier ? Math.max(seenMs - earlier.seenMs, earlier.everyMs * 0.8) : firstIntervalMs
     const everyMs = Math.min(statedIntervalMs ?? observedMs, intervalMsMax)
     this.#clients.delete(id)
+    const untilMs = seenMs + 2 * everyMs
+    if (this.#clients.size >= pollingClientsMax && !this.#makeRoom(seenMs, untilMs)) return undefined
     const client = {
       id,
       program,
-      description,
+      description: copyDescription(description),
       seenMs,
       currentMs: startedMs,
       everyMs,
-      untilMs: seenMs + 2 * everyMs,
+      untilMs,
       seenWallMs,
       unchangedWallMs,
     }
-    if (this.#clients.size < pollingClientsMax || this.#makeRoom(client)) this.#clients.set(id, client)
+    this.#clients.set(id, client)
+    return client
   }
 
   has(id: string): boolean {
@@ -91,11 +99,33 @@ export class PollingClients {
    * Unlists the oldest client, or the newcomer if even the oldest has just polled. Otherwise, a crowd of visitors would
    * push out the services, and fill the heap with short-lived entries.
    */
-  #makeRoom(newcomer: PollingClient): boolean {
+  #makeRoom(nowMs: number, newcomerUntilMs: number): boolean {
     const oldest = this.#clients.values().next().value as PollingClient
-    const isCrowded = newcomer.seenMs < Math.min(oldest.untilMs, oldest.seenMs + 2 * firstIntervalMs)
-    this.#unlistedUntilMs = Math.max(this.#unlistedUntilMs, (isCrowded ? newcomer : oldest).untilMs)
+    const isCrowded = nowMs < Math.min(oldest.untilMs, oldest.seenMs + 2 * firstIntervalMs)
+    this.#unlistedUntilMs = Math.max(this.#unlistedUntilMs, isCrowded ? newcomerUntilMs : oldest.untilMs)
     if (!isCrowded) this.#clients.delete(oldest.id)
     return !isCrowded
+  }
+}
+
+/**
+ * Keeping the original would keep its request in memory. It would also teach V8 to allocate all descriptions in the old
+ * generation, where those of unlisted visitors pile up.
+ */
+function copyDescription({
+  namespace,
+  environment,
+  kind,
+  name,
+  instance,
+  address,
+}: ClientDescription): ClientDescription {
+  return {
+    namespace: detach(namespace),
+    environment: detach(environment),
+    kind,
+    name: name && detach(name),
+    instance: instance && detach(instance),
+    address: detach(address),
   }
 }

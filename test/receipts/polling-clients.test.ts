@@ -7,7 +7,8 @@ test('a crowd of visitors does not push out a service, and is reported until it 
   vi.useFakeTimers()
   onTestFinished(() => void vi.useRealTimers())
   const clients = new PollingClients()
-  const poll = (id: string) => clients.add(id, id, { isUnchanged: true, startedMs: performance.now() } as Poll)
+  const poll = (id: string) =>
+    clients.add(id, id, { description: { address: id }, startedMs: performance.now() } as Poll)
   poll('service')
   for (let i = 0; i < pollingClientsMax; i++) poll(`visitor-${i}`)
   expect([clients.has('service'), clients.live().length, clients.hasUnlisted]).toEqual([true, pollingClientsMax, true])

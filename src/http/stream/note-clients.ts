@@ -2,7 +2,6 @@ import type { IncomingHttpHeaders } from 'node:http'
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import { murmur32 } from '../../base/hashing/hash.ts'
 import type { Scope } from '../../base/scope.ts'
-import { detach } from '../../base/text/detach.ts'
 import type { ClientDescription, ClientIdentity, ClientKind, Poll } from '../../receipts/client.ts'
 import { identifyPoller } from '../../receipts/client.ts'
 import type { ConnectedClients } from '../../receipts/connected-clients.ts'
@@ -117,14 +116,7 @@ function toContact(request: FastifyRequest): Contact {
 function describe({ namespace, environment, headers, ip, caller }: Contact, kind: ClientKind): ClientDescription {
   const [, application] = /application-id\/(\S+)/.exec(String(headers['x-launchdarkly-tags'])) ?? []
   const name = short(headers['unleash-appname'] ?? application) ?? caller?.name
-  return {
-    namespace: detach(namespace),
-    environment: detach(environment),
-    kind,
-    name,
-    instance: readInstanceId(headers),
-    address: detach(ip),
-  }
+  return { namespace, environment, kind, name, instance: readInstanceId(headers), address: ip }
 }
 
 /**
@@ -157,5 +149,5 @@ function readInstanceId(headers: IncomingHttpHeaders): string | undefined {
 
 /** Returns undefined for an empty text. */
 function short(text: string | readonly string[] | undefined): string | undefined {
-  return text ? detach(String(text).slice(0, nameCharactersMax)) : undefined
+  return text ? String(text).slice(0, nameCharactersMax) : undefined
 }
