@@ -14,7 +14,7 @@ import { createHeaders, distinctRequests } from './support/traffic.ts'
 /**
  * Measures the processor time per request for the shapes of requests that production sends, with the flags of the
  * generated company and keys in force. All servers run on core 0, also those with two workers, and take turns.
- * `--compare REV` adds the nodes of that revision to the turns; a saved result needs it. `--profile N` prints where each
+ * `--compare REV` adds the nodes of that revision to the turns. `--profile N` prints where each
  * shape spends its time, with the N most expensive functions. It needs `perf`.
  * `node bench/shapes.ts [NAME...] [--rounds 31] [--turn-ms 150] [--compare REV] [--profile 20]`
  */
@@ -37,8 +37,8 @@ const furtherWarmUpUsMax = 4e6
 const profiledTurns = 8
 const warm = new Set<Running>()
 const otherRoot = values.compare === undefined ? undefined : checkOut(values.compare)
-/** Two revisions with 2,000 streams for each shape would need more than 20,000 open files. */
-const streamsCount = 1_000
+/** Two revisions with 1,000 streams for each shape would need more than 20,000 open files. */
+const streamsCount = 500
 // The certificate of the servers with TLS is that of the tests.
 process.env.NODE_TLS_REJECT_UNAUTHORIZED = '0'
 if (values.profile !== undefined) prepareProfiles()
@@ -65,7 +65,7 @@ const results = Object.fromEntries(names.map((name) => [name, resultOf(name)]))
 console.table(results, ['us', 'mainUs', 'bytes', 'times', 'of', 'goal', ...(otherRoot ? ['ofRevision'] : [])])
 console.log(`medians of ${rounds} rounds in turn, 64 connections, ${machine()}`)
 if (values.profile !== undefined) for (const name of names) await printProfile(name, Number(values.profile))
-else if (positionals.length === 0 && otherRoot) keep('shapes', { rounds, turnMs, revision: values.compare, results })
+else if (positionals.length === 0) keep('shapes', { rounds, turnMs, revision: values.compare, results })
 const missed = Object.entries(results).filter(([, { times = 0, goal = 0 }]) => goal > 0 && times > goal)
 if (missed.length > 0) console.log(`above the goal: ${missed.map(([name]) => name).join(', ')}`)
 process.exit()
@@ -134,7 +134,7 @@ async function loadOf(shape: Shape, server: Running): Promise<{ sender: Pick<Req
   if (typeof request === 'string') {
     const readers = new StreamReaders(server as CompanyNode, namespace, request)
     // A turn of reconnections must be long enough to contain its share of full garbage collections.
-    return { sender: await readers.open(streamsCount), unit: streamsCount * (request === 'reconnection' ? 5 : 1) }
+    return { sender: await readers.open(streamsCount), unit: streamsCount * (request === 'reconnection' ? 10 : 1) }
   }
   const drafts = Array.from({ length: distinctRequests }, (_, index) => request(pickUser(index), index))
   const requests = (await addHeaders(shape, drafts, server)).map(encodeRequest)

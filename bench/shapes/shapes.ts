@@ -209,7 +209,7 @@ export const shapes: Readonly<Record<string, Shape>> = {
   gzip: { label: 'The same with gzip', ...browser, request: to(ofrep, gzip), goal: [1.8, 'all'] },
   poll: { label: 'A browser polls without a change', ...polling },
   pollWorkers: { label: 'The same, two workers', ...polling, server: 'workers', goal: [1.2, 'poll'] },
-  event: { label: 'A change, for each of 1,000 streams', server: 'streams', request: 'event' },
+  event: { label: 'A change, for each of 500 streams', server: 'streams', request: 'event' },
   eventWorkers: { label: 'The same, two workers', server: 'streamsWorkers', request: 'event', goal: [1.2, 'event'] },
   reconnection: {
     label: 'All clients reconnect together, for each',
