@@ -27,10 +27,16 @@ function* servedBy({ offVariation, overrides = {}, rules = [], fallthrough }: Ta
   if (offVariation !== undefined) yield offVariation
   for (const variations of Object.values(overrides)) yield* Object.values(variations)
   const logic = new ConditionLogic()
+  let canSkipRules = false
   for (const { if: condition, serve } of rules) {
     yield* listOutcomes(serve)
     // Others can continue with the fallthrough, for example a rollout without a subject.
-    if ('variation' in serve && logic.always(condition)) return
+    if ('variation' in serve && logic.always(condition)) {
+      if (canSkipRules) break
+      return
+    }
+    // An expression without a result skips the remaining rules.
+    canSkipRules ||= 'jsonLogic' in serve
   }
   // Without a fallthrough, the flag has another warning.
   if (fallthrough) yield* listOutcomes(fallthrough)

@@ -146,6 +146,17 @@ test.each<[what: string, flag: object, unserved: string[]]>([
   ],
   ['compute it', { rules: [{ if: pros, serve: { jsonLogic: { var: 'variation' } } }], fallthrough: off }, []],
   ['are missing', { fallthrough: off }, []],
+  [
+    'can be skipped',
+    {
+      rules: [
+        { if: pros, serve: { jsonLogic: { fractional: [['off', 1]] } } },
+        { if: { all: [] }, serve: off },
+      ],
+      fallthrough: on,
+    },
+    [],
+  ],
 ])('a variation that no context can receive causes a warning: its rules %s', (_what, flag, unserved) => {
   expect(warned(flag)).toEqual(unserved.map((name) => `VARIATION_NEVER_SERVED variations.${name}`))
 })
