@@ -48,10 +48,19 @@ test('random targeting gives every context what flagd gives it', () => {
       const document = documentOf(targeting)
       const here = ours(document)
       const there = flagds(document)
-      for (const context of contexts) expectSame(here('f', context), there('f', context))
+      // Whether '' contains '' differs between flagd's evaluators. The next test has our answer.
+      const seeksEmpty = JSON.stringify(targeting).includes('"in":["",')
+      for (const context of contexts)
+        if (!(seeksEmpty && JSON.stringify(context).includes(':""')))
+          expectSame(here('f', context), there('f', context))
     }),
     { numRuns },
   )
+})
+
+test('an empty string contains itself, as in the flagd server', () => {
+  const targeting = { if: [{ in: ['', { var: ['email', 'a'] }] }, 'on', 'off'] }
+  expect(ours(documentOf(targeting))('f', { email: '' })).toMatchObject({ variation: 'on' })
 })
 
 test.each([
