@@ -101,7 +101,7 @@ function buildWarning(
     algorithm !== undefined
       ? `To fix this, use the algorithm "${algorithm}", which rebuckets users. ${settingAdvice(flag, first)}`
       : isConflict
-        ? `No bucketing algorithm works for the ${formatServers(connected)} SDKs at once.`
+        ? `No bucketing algorithm works for the ${formatServers(connected)} SDKs at once. Use the algorithm of the SDK that evaluates this flag (${formatAlgorithms(connected)}), or give each vendor its own namespace.`
         : `This is because ${mismatch.reason}.`
   // Responses omit the warnings that a flag already had, so this one must differ when it takes effect.
   const isOnNow = (one: FlagDefinition) => resolveDefaultResult(one, environment, nodeTime.wallMs()).enabled
@@ -138,6 +138,10 @@ function lossText(
 function settingAdvice({ namespace }: FlagDefinition, { algorithms: [algorithm] }: Sdks): string {
   const place = namespace === 'default' ? '' : ` -n ${namespace}`
   return `To select it for all new percentages, run: flags-mesh default-algorithm ${algorithm}${place}`
+}
+
+function formatAlgorithms(sdks: readonly Sdks[]): string {
+  return [...new Set(sdks.map(({ algorithms: [algorithm] }) => `"${algorithm}"`))].join(' or ')
 }
 
 function formatServers(sdks: readonly Sdks[]): string {

@@ -1,7 +1,7 @@
 import type { Scope } from '../base/scope.ts'
 import { isOnAt } from '../evaluation/compile/time/schedule.ts'
 import { getEffectiveSettings, pickTargeting } from '../evaluation/model/effective-settings.ts'
-import type { Flag, FlagDefinition, Serve, Targeting } from '../evaluation/model/model.ts'
+import type { Flag, FlagDefinition, Rollout, Serve, Targeting } from '../evaluation/model/model.ts'
 import { resolveWeights } from '../evaluation/model/served.ts'
 import { approximateFlag, findFallback } from '../formats/approximate-flag.ts'
 import type { SdkTranslator, TranslationSource } from './sdk-format.ts'
@@ -104,7 +104,11 @@ function resolveSettings(flag: Flag, environment: string, nowMs: number): Flag {
   function resolveServe(serve: Serve): Serve {
     if (!('rollout' in serve) || serve.rollout.curve === 'linear') return serve
     const { schedule: _s, curve: _c, ...rollout } = serve.rollout
-    return { rollout: { ...rollout, weights: resolveWeights(serve, nowMs) } }
+    const weights = resolveWeights(serve, nowMs)
+    const [only, ...others] = weights.filter(({ weight }) => weight > 0)
+    // A finished rollout needs no hash, so any vendor's SDKs can serve it.
+    if (only && others.length === 0 && bucketsEveryContext(rollout)) return { variation: only.variation }
+    return { rollout: { ...rollout, weights } }
   }
   const settings = getEffectiveSettings(flag, environment)
   const { rules, fallthrough } = settings.targeting
@@ -116,6 +120,14 @@ function resolveSettings(flag: Flag, environment: string, nowMs: number): Flag {
     rules: rules?.map((rule) => ({ ...rule, serve: resolveServe(rule.serve) })),
     fallthrough: fallthrough && resolveServe(fallthrough),
   }
+}
+
+/** True if every context gets a bucket, even one that lacks the rollout's attribute. */
+function bucketsEveryContext({ algorithm, bucketBy, coverage }: Rollout): boolean {
+  if (coverage !== undefined) return false
+  if (algorithm === 'unleash') return bucketBy === undefined || bucketBy === 'default' || bucketBy === 'random'
+  if (algorithm === 'flagd') return bucketBy !== undefined
+  return algorithm === 'launchdarkly' || algorithm === 'unleashVariants'
 }
 
 function retarget<T extends FlagDefinition>(flag: T, { prerequisites, overrides, rules, fallthrough }: Targeting): T {

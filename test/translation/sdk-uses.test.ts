@@ -65,7 +65,9 @@ test('two kinds of SDKs cause one warning, which recommends no algorithm that br
   const { send } = await createNewTestbed()
   await send('POST', '/flags', { key: 'pay', enabled: true })
   for (const path of ['/api/client/features', '/ld/sdk/latest-all']) await send('GET', path)
-  const message = expect.stringMatching(/No bucketing algorithm works for the Unleash and LaunchDarkly SDKs/)
+  const message = expect.stringMatching(
+    /No bucketing algorithm works for the Unleash and LaunchDarkly SDKs.*"unleash" or "launchdarkly".*own namespace/,
+  )
   const warnings = [{ code: 'SDK_UNSUPPORTED', path: 'fallthrough', message }]
   expect((await send('POST', '/flags/pay/rollout', { percentage: 20 })).json).toHaveProperty('warnings', warnings)
   const forOne = await send('PATCH', '/flags/pay', { fallthrough: { rollout: { algorithm: 'launchdarkly' } } })
@@ -133,4 +135,18 @@ test('a key for `default` gets one warning for SDKs that inherit its settings, w
   expect((await as(key, 'POST', '/flags/pay/rollout', { percentage: 20 })).json).toMatchObject({
     warnings: [{ code: 'SDK_UNSUPPORTED', message }],
   })
+})
+
+test("flagd providers get a finished rollout that uses LaunchDarkly's algorithm", async () => {
+  const { send } = await createNewTestbed()
+  const weights = [
+    { variation: 'on', weight: 10_000 },
+    { variation: 'off', weight: 0 },
+  ]
+  await send('POST', '/flags', {
+    key: 'pay',
+    enabled: true,
+    fallthrough: { rollout: { algorithm: 'launchdarkly', weights } },
+  })
+  expect((await send('GET', '/export?format=flagd')).json).toHaveProperty('flags.pay.defaultVariant', 'on')
 })
