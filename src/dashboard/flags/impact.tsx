@@ -34,6 +34,8 @@ interface PreviewProps extends Pick<Options, 'method' | 'query' | 'body' | 'head
   readonly path: string
   /** True if the caller already shows the change's errors and warnings. */
   readonly isBrief?: boolean
+  /** The kind of warning that even a brief preview shows. */
+  readonly alwaysShown?: Warning['code']
 }
 
 interface DryRun {
@@ -48,7 +50,7 @@ interface DryRun {
 const restMs = 200
 
 /** Shows the impact of a write by sending it as a dry run. It never keeps the user from going ahead. */
-export function ImpactPreview({ path, method, query, body, headers, isBrief }: PreviewProps) {
+export function ImpactPreview({ path, method, query, body, headers, isBrief, alwaysShown }: PreviewProps) {
   const [result, setResult] = useState<DryRun>()
   const text = useMemo(() => (typeof body === 'string' ? body : JSON.stringify(body)), [body])
   const dryQuery = { namespace: namespace.value, ...query, dryRun: 'true', impact: 'true' }
@@ -73,6 +75,7 @@ export function ImpactPreview({ path, method, query, body, headers, isBrief }: P
   }, [id])
 
   const { impact, warnings = [], error } = result ?? {}
+  const shownWarnings = warnings.filter(({ code }) => !isBrief || code === alwaysShown)
   return (
     <section
       class="preview"
@@ -86,19 +89,19 @@ export function ImpactPreview({ path, method, query, body, headers, isBrief }: P
       {error && <p class="quiet">{texts.notLoaded.preview}</p>}
       {error && !isBrief && <ErrorMessage problem={error} />}
       {impact && <ImpactList impact={impact} />}
-      {!isBrief && formatWarnings(warnings).map((warning) => <p class="note">{warning}</p>)}
+      {formatWarnings(shownWarnings).map((warning) => (
+        <p class="note">{warning}</p>
+      ))}
     </section>
   )
 }
 
-interface PatchPreviewProps extends Pick<PreviewProps, 'query' | 'isBrief'> {
+interface PatchPreviewProps extends Pick<PreviewProps, 'query' | 'isBrief' | 'alwaysShown'> {
   /** A merge patch for each flag. Null deletes it. */
   readonly patches: Readonly<Record<string, object | null>>
 }
 
-export function PatchPreview({ patches, query, isBrief }: PatchPreviewProps) {
+export function PatchPreview({ patches, query, ...display }: PatchPreviewProps) {
   const environment = findPatchEnvironment(Object.assign({}, ...Object.values(patches)))
-  return (
-    <ImpactPreview method="PATCH" path="/flags" query={{ environment, ...query }} body={patches} isBrief={isBrief} />
-  )
+  return <ImpactPreview method="PATCH" path="/flags" query={{ environment, ...query }} body={patches} {...display} />
 }

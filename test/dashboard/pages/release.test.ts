@@ -3,6 +3,7 @@
 import { expect, test } from 'vitest'
 import type { Flag } from '../../../src/evaluation/model/model.ts'
 import { findDefaultRollout } from '../../../src/evaluation/model/served.ts'
+import { metricTexts } from '../../../src/features/releases/page/texts.ts'
 import { createNewTestbed, createTestbed } from '../../http/testbed.ts'
 import { openPage } from './open-page.ts'
 
@@ -128,4 +129,31 @@ test('a running release replaces the slider with its steps, its error rates and 
   await page.text(/Paused.*5% of users keep the feature.*Error rate.*100% without \(1 of 1\)/)
   expect(textOf('.release-steps b')).toEqual(['5%', '25%', '50%', '100%'])
   expect(await rollout()).not.toHaveProperty('waitingSteps')
+})
+
+test.each(['', 'crash'])('resuming with the guard event "%s" removes the former guard', async (event) => {
+  const { node, rollout } = await company()
+  const page = await openPage(node, '/ui/flags/pay?env=production')
+  await page.click('Release…')
+  await page.click('Start release')
+  await page.click('Pause')
+  await page.click('Resume…')
+  await page.enter('Guard event (optional)', event)
+  await page.click('Start release')
+  await expect.poll(rollout).toHaveProperty('waitingSteps')
+  expect((await rollout())?.guards?.map((guard) => guard.event)).toEqual(event ? [event] : undefined)
+})
+
+test('the dialog warns about SDKs, and a query clears the default event even if a service reports it', async () => {
+  const { node } = await company(createNewTestbed)
+  await node.send('GET', '/export?format=flagd&environment=production')
+  await node.send('POST', '/track?environment=production', {
+    events: [{ event: 'error', context: { targetingKey: 'ann' } }],
+  })
+  const page = await openPage(node, '/ui/flags/pay?env=production')
+  await page.click('Release…')
+  await page.text(/flagd SDKs will not receive pay in production.*if error events increase/)
+  await page.enter(metricTexts.condition, 'errors > 1')
+  await page.text('Turn off if errors > 1')
+  expect(textOf('dialog').join()).not.toContain('if error events increase')
 })

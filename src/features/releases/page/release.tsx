@@ -87,7 +87,9 @@ function ReleaseDialog({ flag, environment, onClose }: ReleaseProps & { readonly
   const [typedSteps, setSteps] = useState<string>()
   const [chosenEveryMs, setEveryMs] = useState<number>()
   const [chosenMinUsers, setMinUsers] = useState<number>()
-  const [chosenGuard, setGuard] = useState<GuardRequest | undefined>(findDefaultRollout(flag, environment)?.guards?.[0])
+  // The fields edit the guard that the dialog opened with. Any others stay.
+  const [formerGuard] = useState(findDefaultRollout(flag, environment)?.guards?.[0])
+  const [chosenGuard, setGuard] = useState<GuardRequest | undefined>(formerGuard)
   const [typedConditions, setConditions] = useState<readonly string[]>()
   const { entries, problem } = useAudit({ namespace: flag.namespace, key: flag.key, limit: paceEntries })
   const pace = defaultPace(
@@ -103,9 +105,8 @@ function ReleaseDialog({ flag, environment, onClose }: ReleaseProps & { readonly
   const { previews, stopIf, areMetricsReady } = useMetricPreviews(conditions)
   const hasQuery = conditions.some((text) => text.trim() !== '')
   const reported = useReportedEvents(environment)
-  // A team that only uses Prometheus would wait forever for the default event.
-  const usesOnlyMetrics = hasQuery && !reported.body?.events.includes(usualGuard.event)
-  const guard = chosenGuard ?? (isResuming || usesOnlyMetrics ? { ...usualGuard, event: '' } : usualGuard)
+  // A service that only uses Prometheus would wait forever for the default event, even if other services report it.
+  const guard = chosenGuard ?? (isResuming || hasQuery ? { ...usualGuard, event: '' } : usualGuard)
   const intervalsMs = [...new Set([...usualIntervalsMs, everyMs])]
   // Only a flag with a percentage can have an earlier release, whose steps are about to replace the usual ones.
   const isLoading = !entries && !problem && findDefaultRollout(flag, environment) !== undefined
@@ -115,7 +116,17 @@ function ReleaseDialog({ flag, environment, onClose }: ReleaseProps & { readonly
   const minUsers = chosenMinUsers ?? pace.minUsers ?? (hasQuery && guards.length === 0 ? 0 : usualMinUsers)
   const minEvents = guards.length > 0 && minUsers > 0 ? (pace.minEvents ?? 1) : 0
   const planNow = () =>
-    tryPlanRelease(flag, steps, { environment, variation, guards, everyMs, minUsers, minEvents, stopIf, split })
+    tryPlanRelease(flag, steps, {
+      environment,
+      variation,
+      guards,
+      removedEvent: formerGuard?.event,
+      everyMs,
+      minUsers,
+      minEvents,
+      stopIf,
+      split,
+    })
   const plan = planNow()
   const isValid = typeof plan !== 'string'
   const affected = isValid ? findAffectedEnvironments(flag, plan.flag, environments.value) : [environment]
@@ -124,7 +135,7 @@ function ReleaseDialog({ flag, environment, onClose }: ReleaseProps & { readonly
   // The plan's dates move with the clock, which is no reason for another preview.
   const previewed = useMemo(
     () => isValid && plan.patch,
-    [flag, steps, variation, everyMs, minUsers, by, isValid, stopIf.length],
+    [flag, steps, variation, everyMs, minUsers, by, isValid, JSON.stringify([guards, stopIf])],
   )
 
   async function start(reason: string): Promise<void> {
@@ -181,7 +192,7 @@ function ReleaseDialog({ flag, environment, onClose }: ReleaseProps & { readonly
       <NotLoaded what="steps" problem={unlessForbidden(problem)} />
       <GuardFields guard={guard} environment={environment} reported={reported} isOptional onChange={setGuard} />
       <MetricFields conditions={conditions} previews={previews} onChange={setConditions} />
-      {previewed && <PatchPreview patches={{ [flag.key]: previewed }} isBrief />}
+      {previewed && <PatchPreview patches={{ [flag.key]: previewed }} isBrief alwaysShown="SDK_UNSUPPORTED" />}
       {isValid ? (
         <PlanList label={t.plan} lines={planLines(plan.flag, environment, now.value, formatExactTime)} />
       ) : (
