@@ -263,6 +263,7 @@ function nameClients({ count, clients }: ClientList): string {
 
 function clientText(client: Receipt['waitingFor']['clients'][number]): string {
   const { kind, lastSeenMs, pollsEveryMs } = client
+  if (kind === 'flagd provider') return `${printable(clientName(client))} (${kind}, which cannot confirm changes)`
   const polls = pollsEveryMs === undefined ? '' : `, polls every ${Math.round(pollsEveryMs / 1_000)} s`
   return `${printable(clientName(client))} (${kind}, last seen ${formatAgo(lastSeenMs)}${polls})`
 }

@@ -245,3 +245,13 @@ test.each([true, false])(
     }
   },
 )
+
+test('off --wait says that a flagd provider cannot confirm', async () => {
+  const { run, beds } = await createMeshWithout(0)
+  await run('create', 'checkout', '--on')
+  beds[0]?.app.clients.addProvider({ address: '127.0.0.1', namespace: 'default', environment: 'default' })
+  expect(await run('off', 'checkout', '--wait', '--timeout', '1ms')).toMatchObject({
+    code: 1,
+    out: expect.stringContaining('(flagd provider, which cannot confirm changes)'),
+  })
+})
