@@ -1,7 +1,6 @@
 import { type Command, Option } from 'commander'
 import { clusterNow } from '../../../base/cluster-clock.ts'
 import { peerWaitMs } from '../../../base/limits.ts'
-import { quoteForShell } from '../../../base/text/quote-for-shell.ts'
 import { isOnAt } from '../../../evaluation/compile/time/schedule.ts'
 import {
   defaultEnvironment,
@@ -9,7 +8,6 @@ import {
   listOverridingEnvironments,
 } from '../../../evaluation/model/effective-settings.ts'
 import type { Flag, SwitchStep } from '../../../evaluation/model/model.ts'
-import { findFalseVariation } from '../../../evaluation/model/served.ts'
 import { describeStop } from '../../../evaluation/model/stop.ts'
 import { CommandError } from '../../command-error.ts'
 import { editFlags } from '../../connection/edit-flags.ts'
@@ -18,6 +16,7 @@ import { formatStop, readHeldStops } from '../../connection/read-stops.ts'
 import { addConnectionOptions, formerYesOption, type Session, type Start } from '../../connection/session.ts'
 import { parseLater } from '../../input/time-options.ts'
 import { describeCanceledSchedule } from '../../output/change-text.ts'
+import { describeMissingOffVariation } from '../../output/describe-missing-off-variation.ts'
 import { formatUtcTime } from '../../output/format-ago.ts'
 import { createEditCommand, type EditOptions, patchFlags } from './patch.ts'
 
@@ -87,15 +86,6 @@ async function writeSwitches(
   for (const flag of withoutOffValue) session.warn(describeMissingOffVariation(flag, environment))
   const switched = { enabled, isPartial, keysWithoutOffValue: withoutOffValue.map(({ key }) => key) }
   await patchFlags(session, patches, { ...options, environment, message, details, switched })
-}
-
-function describeMissingOffVariation(flag: Flag, environment: string | undefined): string {
-  const command = [
-    `flags-mesh set ${quoteForShell(flag.key)} offVariation=${quoteForShell(findFalseVariation(flag) ?? 'NAME')}`,
-    ...(flag.namespace === 'default' ? [] : ['-n', flag.namespace]),
-    ...(environment === undefined ? [] : ['-e', environment]),
-  ]
-  return `${flag.key} has no off variation, so applications will use the default value in their code. To set one, run ${command.join(' ')}`
 }
 
 /** Describes the kill switches that `on` ends. Throws CommandError if one was pulled while the command was stuck. */
