@@ -85,10 +85,14 @@ test('a release takes the feature from no user', async () => {
   expect((await live('release pay')).err).toContain('already have the variation on')
   await live('rollout pay off=70 on=30 --by company')
   expect((await live('release pay --steps 5 100')).err).toContain('Begin with 30 or more')
-  expect((await live('release pay --by team')).err).toContain('another split would take it from them')
+  expect((await live('release pay --by team')).err).toMatch(
+    /another split would take it from them.*rollout to 0% first/,
+  )
   expect((await live('release pay')).err).toContain('On for 30% of companies')
   // The order of the variations decides who has which.
   expect([await steps(), (await rollout())?.bucketBy]).toEqual([[70, 50, 0], 'company'])
+  await live('rollout pay 0')
+  expect((await live('release pay --by team')).code).toBe(0)
 })
 
 test('the users outside a release keep their variation, also if it is not the off variation', async () => {
@@ -249,3 +253,12 @@ test.each(['release pay --next', 'rollout pay 50', 'rollout pay 100', 'set pay f
     )
   },
 )
+
+test('a release warns if its guard would turn off a flag that has no off variation', async () => {
+  const { as, live } = await company()
+  const flags = { dark: { state: 'DISABLED', variants: { on: true, off: false }, defaultVariant: 'off' } }
+  await as(adminKey, 'POST', '/import?format=flagd&environment=production', { flags })
+  const preview = async (options: string) => (await live(`release dark --dry-run ${options}`)).err
+  expect(await preview('--guard error')).toMatch(/no off variation.*set dark offVariation=off -e production/)
+  expect(await preview('--guard error --then pause')).not.toContain('no off variation')
+})
