@@ -27,7 +27,7 @@ const change = z.object({
 
 const note = z.object({
   ...place,
-  code: z.enum(['UNCHECKED', 'OFF', 'LATER_STEPS', 'RESTART', 'BROWSERS']),
+  code: z.enum(['UNCHECKED', 'OFF', 'LATER_STEPS', 'RESTART', 'GUARDS', 'BROWSERS']),
   message: z.string(),
 })
 

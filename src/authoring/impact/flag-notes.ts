@@ -4,9 +4,11 @@ import type { FlagDefinition } from '../../evaluation/model/model.ts'
 import { listPendingSteps } from '../../evaluation/model/pending-steps.ts'
 import { findDefaultRollout, resolveDefaultResult } from '../../evaluation/model/served.ts'
 import { sameJson } from '../../evaluation/model/values/same-json.ts'
+import { describeGuard } from '../description/guard-text.ts'
 import { describeShares } from '../description/settings-text.ts'
 import { joinWithAnd } from '../description/words.ts'
 import { restartsEvidence } from '../edits/variations-in-effect.ts'
+import { listMetricGuards } from '../releases/metric-guards.ts'
 import type { Note } from './impact.ts'
 import type { Sides } from './snapshot.ts'
 
@@ -34,6 +36,7 @@ export function* listFlagNotes(
       code: 'LATER_STEPS',
       message: steps ? `Later, the rollout ${steps}.` : `The rollout no longer ${oldSteps}.`,
     }
+  if (before && !staysOff(after, environment, nowMs)) yield* listGuardNotes([before, after], environment)
   const readTargeting = (flag: FlagDefinition) => pickTargeting(getEffectiveSettings(flag, environment).targeting)
   if (
     before &&
@@ -42,6 +45,18 @@ export function* listFlagNotes(
     !sameJson(readTargeting(before), readTargeting(after))
   )
     yield { code: 'OFF', message: 'The flag is off, so its targeting has no effect until you turn it on.' }
+}
+
+/** Notes that a rollout continues after one of its guards was removed or changed. */
+function* listGuardNotes(flags: Sides<FlagDefinition>, environment: string): Generator<Note> {
+  const [oldGuards, guards] = flags.map((flag) => {
+    const rollout = findDefaultRollout(flag, environment)
+    return rollout && [...(rollout.guards ?? []), ...listMetricGuards(rollout)].map(describeGuard)
+  })
+  if (!oldGuards || !guards || oldGuards.every((guard) => guards.includes(guard))) return
+  const message =
+    guards.length > 0 ? `The guards change to: ${guards.join('; ')}.` : 'The rollout is no longer guarded.'
+  yield { code: 'GUARDS', message }
 }
 
 function staysOff(flag: FlagDefinition, environment: string, nowMs: number): boolean {

@@ -64,6 +64,7 @@ export interface Note {
     | 'OFF' // Nobody is affected because the flag is off.
     | 'LATER_STEPS' // Percentages will change at times that are not known yet.
     | 'RESTART' // An experiment, guard or bandit starts counting again.
+    | 'GUARDS' // A guard is removed or changed.
     | 'BROWSERS' // Browser keys start or stop receiving the flag.
   readonly message: string
 }

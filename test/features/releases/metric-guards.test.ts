@@ -314,3 +314,29 @@ test('credentials become headers, and errors do not repeat them', async () => {
   for (const env of [{ FLAGS_PROMETHEUS_URL: 'ann:hidden@host' }, { FLAGS_PROMETHEUS_HEADERS: 'Token: hidden' }])
     expect(() => readConfig([], env)).toThrow(/^(?!.*hidden).* must be /)
 })
+
+test('removing or changing a guard says which guards remain', async () => {
+  const { live } = await company()
+  await live(`${release} --guard error`)
+  const removed = await live('guards remove pay --event error')
+  expect(removed).toContain('cancels its event guards')
+  expect(removed).toContain('The guards change to: turn off if pay:errors > 0.02.')
+  expect(await live('release pay --resume --stop-if pay:errors>0.5')).toContain(
+    'change to: turn off if pay:errors > 0.5.',
+  )
+  expect(await live('release pay --resume --no-stop-if')).toContain('The rollout is no longer guarded.')
+})
+
+test('--resume --min-users 0 repairs a release whose SDKs report no users', async () => {
+  const { live, after } = await company()
+  await live(`${release} --guard error --min-users 100 --min-events 1`)
+  expect(await after(11)).toContain('On for 25%')
+  await live('release pay --resume --min-users 0')
+  expect(await after(11)).toContain('On for 50%')
+})
+
+test('undoing a stop is refused with the command that restarts the release', async () => {
+  const { live, run } = await company()
+  for (const line of [release, 'off pay --hold']) await live(line)
+  expect(await run('undo LAST')).toContain('To restart a release, use release --resume')
+})

@@ -12,7 +12,12 @@ export function* checkGuardsStay({ world, outcome, before, after }: Transition):
   for (const [place, { flag, namespace, environment, key }] of before.served) {
     const [running] = listRunningRollouts([flag], environment, before.atMs)
     const next = ruleset.flag(namespace, currentKey(namespace, key))
-    if (running?.rollout.guards && next && runsUnguarded(next, environment, after.atMs) && !said.includes('its guards'))
+    if (
+      running?.rollout.guards &&
+      next &&
+      runsUnguarded(next, environment, after.atMs) &&
+      !/its (event )?guards/.test(said)
+    )
       yield `removes a guard without a warning: ${place}`
   }
 }

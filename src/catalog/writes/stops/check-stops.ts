@@ -20,7 +20,7 @@ import { findStops } from './find-stops.ts'
 import { decideVerdict, findIntent } from './intent.ts'
 import { withFormerPercentages, withoutPendingSteps } from './percentages.ts'
 
-const advice = 'To override this, turn the flag on or use apply --turn-on'
+const advice = 'To override this, turn the flag on or use apply --turn-on. To restart a release, use release --resume'
 /** Changes between two checks of the clock. */
 const checkedAtOnce = 100
 

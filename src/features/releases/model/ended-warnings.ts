@@ -1,3 +1,4 @@
+import { listUnexpiredMetricGuards } from '../../../authoring/releases/metric-guards.ts'
 import { hasStepsLeft } from '../../../authoring/releases/states.ts'
 import type { Warning } from '../../../authoring/warnings/warning.ts'
 import { defaultEnvironment } from '../../../evaluation/model/effective-settings.ts'
@@ -44,6 +45,6 @@ function lostParts(
   const losesGuards = running.rollout.guards && !next?.guards
   return [
     ...(losesSteps ? [next?.release ? 'its remaining steps (until you resume it)' : 'its remaining steps'] : []),
-    ...(losesGuards ? ['its guards'] : []),
+    ...(losesGuards ? [listUnexpiredMetricGuards(next, nowMs).length > 0 ? 'its event guards' : 'its guards'] : []),
   ]
 }
