@@ -144,15 +144,7 @@ class Approximation {
     const candidates = [...ends, ...ends.map((weights) => roundDown(weights, this.#off.variation))]
       .filter((weights) => ends.every((end) => this.#keepsUsers(weights, end)))
       .map((weights) => ({ rollout: { ...rollout, weights } }))
-    const unhashed = this.#convertFinished(serve.rollout)
-    return [...candidates, ...unhashed].find((fallthrough) => this.#supports({ fallthrough })) ?? this.#off
-  }
-
-  /** Every format can express 100% in our own algorithm, where contexts without a user ID get the last weight. */
-  #convertFinished({ weights, schedule, bucketBy = 'targetingKey' }: Rollout): readonly Serve[] {
-    const only = weights.find(({ weight }) => weight === bucketsCount)
-    if (!only || only.variation === this.#off.variation || schedule || bucketBy !== 'targetingKey') return []
-    return [{ rollout: { weights: [only, { ...this.#off, weight: 0 }] } }]
+    return candidates.find((fallthrough) => this.#supports({ fallthrough })) ?? this.#off
   }
 
   /** True if `narrow` gives each user either the fallback or the same as `wide`. */

@@ -56,7 +56,7 @@ test.each(formats)('an approximation for $server gives every user their own vari
   )
 })
 
-test.each(formats)('$server SDKs serve a rollout at 100% in any algorithm, and to nobody extra', (format) => {
+test.each(formats)('$server SDKs serve a rollout at 100% that buckets everyone, and to nobody extra', (format) => {
   const weights = [
     { variation: 'on', weight: 10_000 },
     { variation: 'off', weight: 0 },
@@ -80,7 +80,7 @@ test.each(formats)('$server SDKs serve a rollout at 100% in any algorithm, and t
     const flag = { ...base, variations: { on: true, off: false }, fallthrough } as unknown as Flag
     const { item, mismatch } = translateClosest(createRecorder(format), flag, scope, source) as ClosestTranslation<Flag>
     const name = JSON.stringify(split)
-    if ('algorithm' in split && split.bucketBy !== 'team')
+    if ('algorithm' in split && split.algorithm === 'launchdarkly')
       expect(evaluate(item, { targetingKey: 'ann' }), name).toBe('on')
     for (const given of [{}, { targetingKey: '' }, { targetingKey: 'ann' }, { team: 'a' }])
       expect([evaluate(flag, given), ...(mismatch ? ['off'] : [])], name).toContain(evaluate(item, given))
