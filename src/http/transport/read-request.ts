@@ -13,7 +13,7 @@ export interface ReadRequest {
   readonly isLast?: boolean
 }
 
-const requestLine = /^([A-Z]+) (\/[!-~]*) HTTP\/1\.([01])\r\n$/
+const requestLine = /^(GET|POST|OPTIONS|REPORT|HEAD|PUT|PATCH|DELETE) (\/[!-~]*) HTTP\/1\.([01])\r\n$/
 const headerParser = new HeaderParser()
 const emptyBody = Buffer.alloc(0)
 

@@ -37,6 +37,7 @@ test('a request that node:http rejects or answers differently is left to it', ()
   const withHeaders = (...more: string[]) =>
     readRequest(Buffer.from(whole.replace('Host: x', ['Host: x', ...more].join('\r\n'))))
   expect(withHeaders('A: b')).toBeDefined()
+  expect(readRequest(Buffer.from(whole.replace('POST', 'PO')))).toBeUndefined()
   expect(withHeaders('Proxy-Connection: close')).toBeUndefined()
   // It closes the connection after more than 1,000 headers.
   expect(withHeaders(...Array.from({ length: 1_000 }, (_, i) => `h${i}:`))).toBeUndefined()
