@@ -33,5 +33,5 @@ test('the clients of most agents, which have the previous package of the protoco
   await install(folder, '@modelcontextprotocol/sdk@1.32.3')
   writeFileSync(join(folder, 'agent.js'), client(await startNodeWithFlags()))
   const { code, out, err } = await run(folder, process.execPath, 'agent.js')
-  expect([code, out, err]).toEqual([0, '9 undefined\n9 Off\n', ''])
+  expect([code, out, err]).toEqual([0, '11 undefined\n11 Off\n', ''])
 })

@@ -103,7 +103,9 @@ async function converse(socket: Socket, sent: readonly Sent[], keys: readonly st
     }
     // Connections can close after special headers, and would lose further requests. The last key has a rate limit,
     // whose headers show the order of the requests.
-    const mustWait = waits || special.length > 0 || key === 3
+    // Node.js itself garbles its response to a pipelined request that expects 100 Continue.
+    const precedesExpect = sent[i + 1]?.special.includes('Expect: 100-continue')
+    const mustWait = waits || precedesExpect || special.length > 0 || key === 3
     while (mustWait && !socket.closed && responsesIn(text, methods).length <= i)
       await Promise.race([closed, new Promise((resolve) => socket.once('data', resolve))])
     if (socket.closed || responsesIn(text, methods).at(-1)?.headers.connection === 'close') break

@@ -95,7 +95,7 @@ test('a new percentage of one variation keeps the proportions of the others, and
     const total = parts.reduce((sum, part) => sum + part, 0)
     const weights = parts.map((weight, index) => ({ variation: `v${index}`, weight }))
     const changed = withPercentage(weights, 'v0', share / 100)
-    if (total === parts[0]) return expect(changed).toBeUndefined()
+    if (total === parts[0]) return void expect(changed).toBeUndefined()
     expect(changed?.map(({ variation }) => variation)).toEqual(weights.map(({ variation }) => variation))
     expect(changed?.reduce((sum, { weight }) => sum + weight, 0)).toBe(10_000)
     expect(changed?.[0]?.weight).toBe(share)
