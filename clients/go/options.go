@@ -14,7 +14,7 @@ import (
 )
 
 // Version is the release of Flags to which this client belongs.
-const Version = "0.6.0-dev"
+const Version = "0.6.0"
 
 // Options is the configuration of a client. Only URLs is required.
 type Options struct {

@@ -3,7 +3,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>flagsmesh</groupId>
   <artifactId>flags-mesh</artifactId>
-  <version>0.6.0-dev</version>
+  <version>0.6.0</version>
   <description>Evaluates the feature flags of a Flags mesh in process.</description>
   <licenses>
     <license>

@@ -7,7 +7,7 @@ metadata:
   labels:
     app.kubernetes.io/name: flags-mesh
     app.kubernetes.io/instance: flags
-    app.kubernetes.io/version: "0.6.0-dev"
+    app.kubernetes.io/version: "0.6.0"
 spec:
   podSelector:
     matchLabels:
@@ -36,7 +36,7 @@ metadata:
   labels:
     app.kubernetes.io/name: flags-mesh
     app.kubernetes.io/instance: flags
-    app.kubernetes.io/version: "0.6.0-dev"
+    app.kubernetes.io/version: "0.6.0"
 spec:
   maxUnavailable: 1
   # Otherwise pods that are not ready block the drain of their machine.
@@ -55,7 +55,7 @@ metadata:
   labels:
     app.kubernetes.io/name: flags-mesh
     app.kubernetes.io/instance: flags
-    app.kubernetes.io/version: "0.6.0-dev"
+    app.kubernetes.io/version: "0.6.0"
     app.kubernetes.io/component: api
 spec:
   selector:
@@ -73,7 +73,7 @@ metadata:
   labels:
     app.kubernetes.io/name: flags-mesh
     app.kubernetes.io/instance: flags
-    app.kubernetes.io/version: "0.6.0-dev"
+    app.kubernetes.io/version: "0.6.0"
 spec:
   clusterIP: None
   publishNotReadyAddresses: true
@@ -93,7 +93,7 @@ metadata:
   labels:
     app.kubernetes.io/name: flags-mesh
     app.kubernetes.io/instance: flags
-    app.kubernetes.io/version: "0.6.0-dev"
+    app.kubernetes.io/version: "0.6.0"
 spec:
   replicas: 3
   serviceName: flags-peers
@@ -108,7 +108,7 @@ spec:
       labels:
         app.kubernetes.io/name: flags-mesh
         app.kubernetes.io/instance: flags
-        app.kubernetes.io/version: "0.6.0-dev"
+        app.kubernetes.io/version: "0.6.0"
     spec:
       # Otherwise a service with the name `flags` sets FLAGS_PORT=tcp://… in all pods.
       enableServiceLinks: false
@@ -138,7 +138,7 @@ spec:
               app.kubernetes.io/instance: flags
       containers:
         - name: flags
-          image: "flags-mesh:0.6.0-dev"
+          image: "flags-mesh:0.6.0"
           imagePullPolicy: IfNotPresent
           env:
             - name: FLAGS_ADVERTISE

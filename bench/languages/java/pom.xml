@@ -15,7 +15,7 @@
     <dependency>
       <groupId>flagsmesh</groupId>
       <artifactId>flags-mesh</artifactId>
-      <version>0.6.0-dev</version>
+      <version>0.6.0</version>
     </dependency>
     <dependency>
       <groupId>com.launchdarkly</groupId>

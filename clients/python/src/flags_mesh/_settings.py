@@ -5,7 +5,7 @@ from pathlib import Path
 from typing import Final
 from urllib.parse import urlsplit
 
-VERSION: Final = "0.6.0.dev0"
+VERSION: Final = "0.6.0"
 
 
 @dataclass(frozen=True)

@@ -19,7 +19,7 @@ record Settings(
         long remoteTimeoutMs,
         long reportIntervalMs,
         SSLContext sslContext) {
-    static final String VERSION = "0.6.0-dev";
+    static final String VERSION = "0.6.0";
 
     Settings {
         if (urls.isEmpty() || !urls.stream().allMatch(Settings::isNodeUrl)) {
