@@ -67,6 +67,8 @@ function learned({ status, text, headers }: Pick<ReceivedResponse, 'status' | 't
   const shown = Object.entries(headers).filter(([name]) => !ignored.test(name))
   const clean = (part: string) =>
     part
+      // A slow machine gives a stream time for a heartbeat.
+      .replaceAll(': still here\n\n', '')
       .replaceAll(/\d{4}-\d\d-\d\dT[\d:.]+Z/g, 'TIME')
       .replaceAll(/\b[0-9a-f]{8,}\b/g, 'ID')
       .replaceAll(/[\w-]{21,}/g, 'ID')

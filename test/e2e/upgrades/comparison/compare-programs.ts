@@ -139,7 +139,16 @@ const ofOneRun = /\b[\da-f]{16,}\b|(?<="expiresAt":")[^"]+|(?<="values":\[")\d{4
 
 function outputChanges(was: Outcome, is: Outcome): readonly string[] {
   const [recorded, current] = [was, is].map(({ out }) => ({
-    output: { status: 200, body: resultOf(out.replaceAll(ofOneRun, '')) },
+    output: { status: 200, body: resultOf(sortLogEntries(out).replaceAll(ofOneRun, '')) },
   }))
   return recorded?.output.body === undefined ? [] : changedResponses(recorded, current ?? {})
+}
+
+/** The audit log orders one write's entries by their hashes, which differ between runs. */
+function sortLogEntries(out: string): string {
+  if (!/^\{\s*"entries":/.test(out)) return out
+  const { entries, ...rest } = JSON.parse(out) as { entries: { version: string; kind: string; key: string }[] }
+  const writes = [...Map.groupBy(entries, ({ version }) => version).values()]
+  const sorted = writes.flatMap((write) => write.sort((a, b) => (a.kind + a.key).localeCompare(b.kind + b.key)))
+  return JSON.stringify({ entries: sorted, ...rest })
 }
