@@ -1,8 +1,9 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { isSafe } from 'redos-detector'
-import { expect, test } from 'vitest'
+import { expect, test, vi } from 'vitest'
 import { parseAst } from 'vitest/node'
+import { HeaderParser, missesPerLayout } from '../../../src/http/transport/header-parser.ts'
 import { vendorToDocument } from '../../support/vendor-to-document.ts'
 
 /*
@@ -11,6 +12,9 @@ import { vendorToDocument } from '../../support/vendor-to-document.ts'
  * expression in `src/` and rejects unlimited backtracking.
  */
 const source = join(import.meta.dirname, '../../../src')
+
+/** It assembles patterns from fragments and header names, so its own test analyzes the ones that it runs. */
+const headerParser = 'http/transport/header-parser.ts'
 
 interface Found {
   readonly where: string
@@ -33,7 +37,7 @@ function expressionsIn(file: string): Found[] {
 
 function allExpressions(): Found[] {
   return readdirSync(source, { recursive: true, encoding: 'utf8' })
-    .filter((file) => /\.tsx?$/.test(file))
+    .filter((file) => /\.tsx?$/.test(file) && file !== headerParser)
     .flatMap(expressionsIn)
 }
 
@@ -62,13 +66,28 @@ test.each([/\s*,\s*/, /^\s*[+-]?(?:\d+\.?\d*)$/, /(a+)+$/])('%s would be found',
 })
 
 test('regular expressions built at run time contain only limits', () => {
-  const files = readdirSync(source, { recursive: true, encoding: 'utf8' }).filter((file) => file.endsWith('.ts'))
+  const files = readdirSync(source, { recursive: true, encoding: 'utf8' }).filter(
+    (file) => file.endsWith('.ts') && file !== headerParser,
+  )
   const built = files.flatMap((file) => readFileSync(join(source, file), 'utf8').match(/\bRegExp\([^\n]*/g) ?? [])
   const others = built
     .flatMap((text) => text.match(/\$\{[^}]*\}/g) ?? [])
     .filter((part) => !/^\$\{\w+Max\}$/.test(part))
   expect(built.filter((text) => !text.includes('`'))).toEqual([])
   expect(others).toEqual([])
+})
+
+test("the header parser's patterns take linear time, even if names look like patterns", () => {
+  const text = 'Host: x\r\n.*.*.*: y\r\na+a+|a+$: z\r\n\r\n'
+  const parser = new HeaderParser()
+  const exec = vi.spyOn(RegExp.prototype, 'exec')
+  for (let i = 0; i <= missesPerLayout; i++) parser.parse(text, 0, text.length - 2)
+  const used = new Set(exec.mock.contexts as RegExp[])
+  exec.mockRestore()
+  expect(used.size).toBe(2)
+  // A sticky pattern is only tried at one position, like an anchored one.
+  for (const { source, sticky } of used)
+    expect(sticky && isLinear({ pattern: `^${source}`, flags: '' }), source).toBe(true)
 })
 
 test('a list of blanks in an Unleash strategy is read as Unleash reads it, however long', () => {
