@@ -48,6 +48,8 @@ export class ScopedSegments {
     if (environment !== undefined) {
       permissions.within(namespace).checkEnvironments([environment])
       requireEnvironment(ruleset, { namespace, environment, permissions })
+      // A suffix would get these keys past validation.
+      if (['', '.', '..'].includes(key)) return key
       return toOverrideKey(toSharedKey(key), environment)
     }
     if (ruleset.segment(namespace, key)) return key
